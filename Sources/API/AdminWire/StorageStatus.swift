@@ -8,7 +8,7 @@ public struct StorageStatus: AdminShape {
         public var flushes: UInt64 = 0
         /// Flushes whose history file is still being written.
         public var unwrittenFlushes: UInt64 = 0
-        /// Flushes that no intact history file covers.
+        /// Flushes whose entries are in no intact history file of this replica.
         public var missingFlushes: UInt64 = 0
         /// The number of history files.
         public var runs: UInt64 = 0
@@ -127,8 +127,8 @@ public struct StorageStatus: AdminShape {
     public var groups: [Group] = []
     /// The newest last; at most `eventsMaximum`.
     public var events: [Event] = []
-    /// The groups that this node leads and whose log time has jumped. That time may be wrong, so
-    /// their purges keep expired messages until an operator accepts it.
+    /// The groups that this node leads and whose log time has jumped ahead by more than a day. That
+    /// time may be wrong, so their purges keep expired messages until an operator accepts it.
     public var jumpedGroups: [ReplicaGroupID] = []
     /// In the answer to a purge: the purge keeps expired messages, because the node has heard the
     /// clocks of too few other nodes to be sure of the time.

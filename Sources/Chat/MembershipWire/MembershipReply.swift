@@ -2,6 +2,7 @@ public import Base
 
 /// The reply of `apply` to a `MembershipCommand`.
 public enum MembershipReply: Hashable, Sendable {
+    /// A reply that only an `AppCommand` can get.
     case app(AppReply)
     case registered(UserID)
     case deviceOpened(DeviceID)
@@ -15,7 +16,8 @@ public enum MembershipReply: Hashable, Sendable {
     /// The command has succeeded, and has no result.
     case recorded
     case refused(MembershipRefusal)
-    /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
+    /// `generation` is a number that rises with the device's log-ins. `revokedAt` is the log index
+    /// of the revocation, if the new device has evicted another.
     case loggedIn(DeviceID, generation: UInt32, revokedAt: LogIndex?)
     /// The next refresh token has this serial number.
     case refreshed(serial: UInt32)
@@ -28,14 +30,15 @@ public enum MembershipReply: Hashable, Sendable {
     /// An intermediate reply for `AccountCall`, which runs a call across membership groups. It
     /// never reaches the caller.
     indirect case partition(PartitionReply)
-    /// After a recovery, membership groups send each other their facts again, in steps. `next` is
-    /// the position of the next step; nil when all is sent.
+    /// After a recovery, membership groups send each other again what they have decided, such as
+    /// members and blocks. They do so in steps. `next` is the position of the next step; nil when
+    /// all is sent.
     case resynchronised(next: UInt64?)
     /// How many MLS key packages the device has after it has stored some.
     case keyPackagesLeft(KeyPackageCount)
     /// The MLS key packages that a claim has got, ascending by user and device.
     case keyPackages([GivenKeyPackage])
-    /// A log-in or a refresh.
+    /// A log-in was begun or refreshed, and new tokens may be issued for it.
     indirect case opened(OpenedLogIn)
     /// A reply with a security notice attached, such as one of a new password. The caller's node
     /// sends the notice to hooks and mail, and gives the caller the inner reply.
@@ -88,6 +91,7 @@ public enum MembershipRefusal: Hashable, Sendable {
     case keyConflict
     /// Too many chat requests or friend requests already wait for this user.
     case tooManyRequests(to: UserID, RequestBound)
+    /// A refusal that only an `AccessCommand` can get, for example one about a second factor.
     case access(AccessRefusal)
 }
 

@@ -1,9 +1,8 @@
 public import Base
 
-/// Records that the sender of notifications (a hook's reader) is done with a chat up to `through`,
-/// except for some members. Their notification is postponed, because they seem to be using the app.
-/// The other members stay dealt with up to `through`, so it does no harm if the record arrives late
-/// or twice.
+/// Records that a chat's entries up to `through` need no more notifications, except to `users`.
+/// Their notification is postponed, because they seem to be using the app. The record never makes a
+/// notification due again for the other members, so it does no harm if it arrives late or twice.
 public struct Postponement: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

@@ -143,6 +143,7 @@ struct EntryLog: Sendable {
     mutating func beginTree() { end.amendments.beginTree() }
 
     /// Stores the summary of a message in the tree, under the number of the last amendment.
+    /// `flushed` has the nodes of the tree that the leader has read from history files.
     mutating func index(
         _ summary: AmendmentSummary, of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
@@ -153,8 +154,8 @@ struct EntryLog: Sendable {
     }
 
     /// Stores the summary of a thread's first message after the last entry has changed the thread.
-    /// Amendments are numbered, and each number names the new versions of the nodes on one path of
-    /// the tree. So this change gets a number too.
+    /// The tree is copy-on-write, and names each version of a node by the number of the amendment
+    /// that made it. So this change is numbered like an amendment.
     mutating func indexThread(
         _ summary: AmendmentSummary, of first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
@@ -174,7 +175,9 @@ struct EntryLog: Sendable {
         tree.encode(at: AmendmentTree.rootLevel, above: base.amendments.count, into: &writer)
     }
 
-    /// Reads what `encodeTree` has written, after all entries were added again.
+    /// Reads what `encodeTree` has written, after all entries were added again. `stored` is the
+    /// state of the index that was saved with them. Its `recordedCount` counts the amendments from
+    /// before format 3, which are in a list of records and not in the tree.
     mutating func restoreTree(
         at stored: AmendmentPosition, from reader: inout ByteReader
     ) throws(DecodeFailure) {

@@ -4,7 +4,10 @@ import ClientCore
 //
 // A node of an earlier release ignores fields that it does not know. So calls with newer fields
 // first check that the cluster has finished its upgrade: `requirePrivacyCalls()` to format 3, and
-// `requireThreadCalls()` to format 4.
+// `requireThreadCalls()` to format 4. They are named after calls that came with those formats.
+//
+// `keepHistory(of:)` tells the client's local storage, if it has one, to keep the chat's newest
+// messages.
 extension RookeryClient {
     /// Nil if no account has this name.
     public func findUser(_ name: String) async throws(ChatClientFailure) -> UserProfile? {

@@ -7,7 +7,10 @@ extension HTTPDate {
 
     /// Nil for a value that is no date.
     ///
-    /// Source: RFC 9110 §5.6.7 — a recipient reads all three forms of a date.
+    /// Source: RFC 9110 §5.6.7 — a recipient reads all three forms of a date:
+    /// - `Sun, 06 Nov 1994 08:49:37 GMT`
+    /// - `Sunday, 06-Nov-94 08:49:37 GMT`
+    /// - `Sun Nov  6 08:49:37 1994`
     public static func time(_ value: String) -> WallTime? {
         let words = value.lowercased().split { " \t,-".contains($0) }
         let date: (day: Substring, month: Substring, year: Substring, clock: Substring)
@@ -35,6 +38,8 @@ extension HTTPDate {
     /// days.
     private static func daysSince1970(year: Int64, month: Int64) -> Int64 {
         let years = month <= 2 ? year - 1 : year
+        // The days from 1 March to this month. The lengths 31, 30, 31, 30, 31 repeat, so five
+        // months have 153 days.
         let daysInYear = (153 * ((month + 9) % 12) + 2) / 5
         return 365 * years + years / 4 - years / 100 + years / 400 + daysInYear - 719_468
     }

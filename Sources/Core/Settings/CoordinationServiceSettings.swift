@@ -37,11 +37,13 @@ public struct CoordinationServiceSettings: Sendable {
     public var leaderlessTimeout: Duration = .seconds(3)
     /// How long a client that has seen a later state waits for this node to catch up.
     public var catchUpTimeout: Duration = .seconds(1)
-    /// How long a write that was sent to an earlier leader may stay unanswered.
+    /// How long a write that was sent to an earlier leader may stay unanswered. Then its connection
+    /// is closed.
     public var lostWriteTimeout: Duration = .seconds(2)
     /// The time limit from the start of a connection to its first frame.
     public var handshakeTimeout: Duration = .seconds(10)
-    /// Whether clients that accept it may read while there is no leader.
+    /// Whether ZooKeeper's read-only mode is on: while there is no leader, clients that allow that
+    /// mode may still read.
     public var servesReadOnly = true
     /// Which of ZooKeeper's four-letter words, its commands for monitoring, are answered; nil for
     /// all. They need no log-in, so the default leaves out those that show sessions or paths, or

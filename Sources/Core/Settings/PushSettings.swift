@@ -35,7 +35,7 @@ public struct PushSettings: Hashable, Sendable {
         /// The further bundle ids that tokens may name.
         public var otherTopics: [String] = []
         /// Whether the key is for Apple's development environment, the sandbox, and not for
-        /// production. That also holds for push tokens that name no environment.
+        /// production. A push token that names no environment gets the key's environment.
         public var isSandbox = false
         /// The id of a second key, with which a node in production serves the sandbox too.
         public var sandboxKeyID: String?

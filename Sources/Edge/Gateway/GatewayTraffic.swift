@@ -13,10 +13,10 @@ public struct GatewayTraffic: Sendable {
     public internal(set) var sends = Histogram()
     public internal(set) var messagesRefused: UInt64 = 0
     public internal(set) var isOverloaded = false
-    /// Messages that were refused, and typing that was dropped, because this node was behind.
+    /// Messages that were refused, and typing that was dropped, because this node was overloaded.
     public internal(set) var messagesShed: UInt64 = 0
     public internal(set) var typingShed: UInt64 = 0
-    /// Messages and other requests that were refused because the leader of their group had no room.
+    /// Messages and other requests to a replica group that have ended with `overloaded`.
     var messagesShedByRouter: UInt64 = 0
     var requestsShedByRouter: UInt64 = 0
     /// The `gap` frames that were sent.

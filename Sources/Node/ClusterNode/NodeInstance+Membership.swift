@@ -55,6 +55,8 @@ extension NodeInstance {
                     for: .applyChange(record.chat, version: record.version), at: moment)
             case .remove(let chat, let version, let seq):
                 let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
+                // While a backup captures the groups, it delays the removal, so that the captured
+                // outbox has every change that a captured message group lacks.
                 if !backup.holds(change) { removeFromOutbox(change, at: moment) }
             case .read(let chat):
                 let change = replicas.nextChange(of: chat, in: group)
@@ -89,8 +91,8 @@ extension NodeInstance {
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
         crossPartitionDispatcher.stop(group)
-        // Check the hooks again next time: a recovery may replace the group's state before this
-        // node leads it again.
+        // When this node leads the group again, it must check anew that the group stores a position
+        // for each hook: a recovery may have replaced the group's state by then.
         hooks.preparedGroups[group] = nil
     }
 }

@@ -17,6 +17,11 @@ import Settings
 ///
 /// Two connections join each pair of nodes: `consensus` for Raft's messages, and `bulk` for
 /// requests, deliveries and snapshots. A frame carries several messages, called *sections*.
+///
+/// `rollback` detects that a node's disk was replaced by an older copy. For that, the nodes
+/// remember how far each other's logs have reached. `roster` keeps the node list. `reconciler`
+/// brings each group's voters and leader in line with the tables, and `facts(of:)` is its view of a
+/// group.
 extension NodeInstance {
     mutating func carryOutPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(peers.takeDirectives())
@@ -45,9 +50,11 @@ extension NodeInstance {
         case .lost(let node, .consensus):
             followDelays(at: moment.monotonic, isCorrection: true)
             driveAll(.peerUnreachable(node), at: moment)
+        // No process listens at the peer's address.
         case .refused(let node):
             rollback.peerIsSilent(node)
             driveAll(.peerRefused(node), at: moment)
+        // The peer has restarted. As above, the process that this node knew is gone.
         case .replaced(let node):
             peers.peerRestarted()
             driveAll(.peerRefused(node), at: moment)
@@ -87,6 +94,7 @@ extension NodeInstance {
     ///
     /// - Parameter isCorrection: this is an extra update between the regular ones of each second.
     mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
+        // In a large cluster, only the delays of the voters of this node's groups matter.
         if peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum {
             let groups = replicas.groups + [GroupNumbers.coordination]
             peers.setPartners(Set(groups.flatMap { router.voters(of: $0) }))
@@ -98,6 +106,7 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
+        // A deferral is how long work that is not urgent may wait, to be sent with other work.
         let (deferral, queryDeferral) = (peers.deferral, peers.queryDeferral)
         (chatRequests.queryDeferral, hooks.queryDeferral) = (queryDeferral, queryDeferral)
         chatRequests.markDeferral = deferral
@@ -137,6 +146,10 @@ extension NodeInstance {
     }
 
     /// Passes a section to its component. Throws if the section does not decode.
+    ///
+    /// `Gathering.group` is no real group: it marks questions to a node itself. With `claim`, the
+    /// node that should lead a group asks the leader to hand over. With `offer`, a leader that
+    /// should not lead asks for such a claim.
     private mutating func handleChecked(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -218,7 +231,7 @@ extension NodeInstance {
         rollback.follow(id, at: moment.monotonic)
         guard id.nonce != nil else { return }
         observations.append(.identified(id))
-        // The cluster exists, so the voters in this node's file must not found it again.
+        // The cluster exists, so the voters of the configuration file must not found it again.
         replicas.handle(
             .bootstrapAllowed(by: []), in: GroupNumbers.coordination, at: moment.monotonic)
     }
@@ -245,6 +258,7 @@ extension NodeInstance {
                 registration.clusterFounded = tables.began
                 let question = registration.encoded()
                 directives.append(peers.call(target, asking: question, at: moment.monotonic))
+            // The node list has changed.
             case .follow:
                 directives.append(.locatePeers(roster.read { $0.peerAddresses }))
                 peers.setNodes(roster.read { $0.nodes }, at: moment.monotonic)
@@ -255,6 +269,8 @@ extension NodeInstance {
                 gateway.call { gateway, _ in gateway.urls = urls }
             case .adopt(let id): peers.adopt(id, at: moment)
             case .awaitRoster: rollback.awaitRoster()
+            // This node has founded a new cluster, although `caller` knows it as a node of an older
+            // one. It must stop taking part in the new one.
             case .standAside(let nonce, let caller):
                 rollback.standAside(nonce: nonce, caller: caller)
             case .refuse(let refusal): directives.append(.refuse(refusal))

@@ -43,8 +43,8 @@ struct PendingWork: Sendable {
         case mailTest(ConnectionID)
     }
 
-    /// A read that is given up because the disk hangs. Queries are not among these: their routers
-    /// send them to the next leader, or end them.
+    /// A read of files that is given up because the disk hangs. Queries are not among these: the
+    /// routers that sent them try again at the next leader, or let them fail.
     enum LateReading: Sendable {
         /// Ask the group's leader instead. The local read's result will be ignored.
         case download(RequestID, ClusterRequest)
@@ -64,8 +64,9 @@ struct PendingWork: Sendable {
     /// job.
     private var earlierLasts = [UInt64](repeating: 0, count: lookupTimeoutSeconds)
 
-    /// Whether further reads of history are refused. Each read holds entries in memory. It counts
-    /// twice in `purposes`: once for its caller, and once for the worker's job.
+    /// Whether further queries and downloads may not read files here. The limit bounds the entries
+    /// that reads hold in memory. A read counts twice in `purposes`: once for its caller, and once
+    /// for the worker's job.
     var isFull: Bool { purposes.count >= 4_096 }
 
     mutating func begin(for purpose: Purpose) -> WorkID {

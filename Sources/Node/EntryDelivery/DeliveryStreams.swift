@@ -203,8 +203,8 @@ public struct DeliveryStreams: Sendable {
             dueGroups[keptCount] = group
             keptCount += 1
         }
-        // While a node has a backlog, the groups stay listed. So that node gets its batches in the
-        // first iteration in which its connection has room.
+        // While a node has a backlog, the groups stay in `dueGroups`. So that node gets its batches
+        // in the first iteration in which its connection has room.
         dueGroups.removeLast(dueGroups.count - (backlogged.isEmpty ? 0 : keptCount))
     }
 
@@ -289,9 +289,9 @@ public struct DeliveryStreams: Sendable {
         pass(end.parent.group, to: end.successors, at: now)
     }
 
-    /// Replaces the subscription to each retired group, whose replicas are gone, by subscriptions
-    /// to its successors. They get this node's cursor, and report an interruption if it lies before
-    /// the split.
+    /// A group is retired when it was split and its replicas were removed. Replaces the
+    /// subscription to each such group by subscriptions to its successors. They get this node's
+    /// cursor, and report an interruption if it lies before the split.
     ///
     /// - Parameter successorsOfRetired: nil for a group that is not retired.
     public mutating func leaveRetiredGroups(
@@ -336,7 +336,8 @@ public struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, at now: Instant
     ) {
         guard replicas.isLeader(of: group) else { return }
-        // After a crash, a leader applies old entries again. A new subscriber must not get them.
+        // `present` is the index after which a subscriber without a cursor begins. After a crash, a
+        // leader applies old entries again, and such a subscriber must not get them.
         let present =
             replicas.isCaughtUpLeader(of: group)
             ? replicas.applied(of: group) : replicas.lastIndex(of: group)
@@ -427,6 +428,9 @@ public struct DeliveryStreams: Sendable {
     }
 
     /// Subscribes anew to each group that was recovered since the last call.
+    ///
+    /// - Parameter isServing: whether this node serves clients, who may then have entries that the
+    ///   recovery has lost.
     public mutating func follow(
         _ recoveries: SortedMap<ReplicaGroupID, GroupRecovery>, isServing: Bool, at now: Instant
     ) {

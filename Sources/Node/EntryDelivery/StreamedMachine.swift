@@ -7,7 +7,8 @@ public import Messages
 package protocol StreamedMachine: ReplicatedMachine {
     associatedtype Event: StreamedEvent
 
-    /// The machine can no longer make events for the effects up to this log index.
+    /// The machine can no longer make events for the effects up to this log index, because their
+    /// entries have left its memory.
     var forgottenThrough: LogIndex { get }
 
     /// False for an effect that never has events, and so is not kept for subscribers.

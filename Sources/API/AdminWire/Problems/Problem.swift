@@ -8,8 +8,8 @@ public struct Problem: AdminShape {
     public var severity: String
     /// When the problem began; nil if no node knows that.
     public var since: WallTime?
-    /// Whether the problem has not yet lasted for the delay of its code, such as 5 s. Only
-    /// `clusterctl status` shows pending problems.
+    /// Whether the problem is too new to count. Each code says how long its problem must last
+    /// first, such as 5 s. Only `clusterctl status` shows pending problems.
     public var isPending: Bool
     /// The node that the problem is about, if it is about one node.
     public var node: NodeID?

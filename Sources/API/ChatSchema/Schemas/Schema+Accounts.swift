@@ -124,6 +124,8 @@ extension Schema {
     public static let refreshAnswer: Schema = object(
         "RefreshAnswer", ["token": text, "refresh?": text, "expires": time])
 
+    /// `proof` is false if the user has authenticated too long ago for the calls that need
+    /// reauthentication.
     public static let sessionAnswer: Schema = object(
         "SessionAnswer", extending: refreshAnswer,
         with: ["user": id, "device": id, "proof?": flag, "gateway": homeNodeAnswer])

@@ -2,7 +2,8 @@ public import Base
 
 /// What the first message of a thread shows of its replies. Deleted and expired ones do not count.
 public struct Replies: Hashable, Sendable, ByteCodable {
-    /// The most replies in one thread. Their list must fit into one command of the log.
+    /// The most replies in one thread. The leader may have to read the list of a thread's replies
+    /// from history files and attach it to a command, so that list must fit into one log entry.
     public static let countMaximum: Int = 50_000
     public static let usersMaximum: Int = 10
     /// This bit is set in the encoded `count` if `state` follows. So a value without a state has

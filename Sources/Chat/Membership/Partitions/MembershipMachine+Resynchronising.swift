@@ -5,12 +5,12 @@ internal import MembershipWire
 //
 // A recovered group has forgotten cross-partition commands that it had applied, and their senders
 // have removed them. It has also forgotten decisions of which it had told others. Neither side
-// knows which ones. So each side sends a command for every fact that it decides for the other, and
-// asks about every copy that it has from the other. A command that says nothing new changes
-// nothing.
+// knows which ones. So each side sends again everything that it decides for the other, such as that
+// a user is in one of its chats. It also asks whether everything that it has learned from the other
+// still holds. A command that says nothing new changes nothing.
 extension MembershipMachine {
-    /// What a resynchronisation reads, in this order. `pointers` are the unique keys, such as
-    /// names, whose owners are in other groups.
+    /// What a resynchronisation reads, in this order. A pointer says which user or chat of another
+    /// group owns a unique key, such as a name.
     private enum Table: UInt64 { case users = 1, chats, pointers }
 
     /// One step stops when it has queued this many cross-partition commands or read this many rows.
@@ -62,9 +62,10 @@ extension MembershipMachine {
         return table == .pointers ? nil : (table.rawValue + 1) << 32 | UInt64(UInt32.max)
     }
 
-    /// A right to write travels to its direct chat through the partition of the two users' pair. A
-    /// chat from before a split need not be in that partition's group. So the right must also
-    /// be sent if only the chat is among the receivers, or the chat would lose a block.
+    /// A `WritingRight` says whether a user lets the other write in their direct chat. A block
+    /// withdraws it. It travels to the chat through the partition that decides about these two
+    /// users. A chat from before a split need not be in that partition's group. So the right must
+    /// also be sent if only the chat is among the receivers, or the chat would lose a block.
     private mutating func resend(
         _ right: WritingRight, ofUser index: Int, ifChatIsIn receivers: PartitionRange
     ) {
@@ -74,7 +75,8 @@ extension MembershipMachine {
         enqueue(partitions.contains(right.pair.partition) ? .mayWrite(chat, right) : .right(right))
     }
 
-    /// The commands that tell other partitions what this row decides, or ask about its copies.
+    /// The commands that tell other partitions what this row decides, or ask them whether what it
+    /// has learned from them still holds.
     private mutating func statements(of table: Table, at place: Int) -> [CrossPartitionCommand] {
         switch table {
         case .users: return statements(ofUser: place)
@@ -93,8 +95,9 @@ extension MembershipMachine {
         case .pointers:
             let (key, pointer) = pointers.rows[place]
             guard pointer == .claim else { return [.checkKey(key, of: pointer.id, rival: nil)] }
-            // The command that would end this reservation may be lost, so the key is freed. If that
-            // command still arrives, it can set the pointer.
+            // A claim reserves the key while another group creates its owner. The command that
+            // would end the reservation may be lost, so the key is freed. If that command still
+            // arrives, it can set the pointer.
             pointers[key] = nil
             return []
         }

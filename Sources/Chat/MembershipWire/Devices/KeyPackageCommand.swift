@@ -36,14 +36,15 @@ public struct KeyPackageLabel: Hashable, Sendable, ByteCodable {
 
 /// Asks for one package of each device of some users.
 public struct KeyPackageClaim: Hashable, Sendable {
-    /// The user who asks.
+    /// The user who asks. A `Viewer` also says which other users this user may find.
     public var claimant: Viewer
     /// The claimant's own device, for which no package is returned.
     public let device: DeviceID
     public var users: [UserID]
     /// Whether the owners' privacy settings can refuse the claim. False for a server key.
     public let needsConsent: Bool
-    /// The wanted cipher suite. It is encoded by `KeyPackageCommand`, not by this type.
+    /// The wanted cipher suite. `KeyPackageCommand` encodes it, and not this type, because the
+    /// command's tag says whether there is one.
     public var suite: UInt16?
 
     public init(

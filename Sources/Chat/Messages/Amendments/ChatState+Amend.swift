@@ -12,7 +12,8 @@ internal import Settings
 
 /// An edit, a deletion, a reaction or a pin while it is checked and added to a chat.
 struct Amending {
-    /// The check replaces the emoji of a reaction by the spelling that the message has already.
+    /// An emoji can be written with or without variation selectors. If the message already has a
+    /// reaction with the emoji, `check` puts that reaction's spelling here.
     var amendment: Amendment
     /// The sender. If a moderator removes a reaction, it is the user whose reaction that is.
     let user: UserID
@@ -68,6 +69,7 @@ extension ChatState {
             let lowered = unread.filter { entry.kind == .delete || !members[$0].hasUnread(target) }
             announceRetraction(to: lowered, author: target.author, into: &effects)
         }
+        // The target is a reply in a thread, so the thread's unread counts may have changed.
         if let reply = target, let first = reply.thread {
             let told = members(in: first, before: reply.seq)
             announce(first, to: told, isAfterReading: false, under: rules, into: &effects)
@@ -76,7 +78,7 @@ extension ChatState {
     }
 
     /// Prepares the post's amendment for its checks. Nil if the sender is neither a member nor a
-    /// server key that the chat admits.
+    /// server key that may make this post without being one (`admitsKey`).
     func amending(
         _ post: Post, by member: Int?, under rules: MessageRules, knowing findings: Findings
     ) -> Amending? {
@@ -157,8 +159,8 @@ extension ChatState {
     }
 
     /// The target of a checked amendment, as unread counts need it. Nil for an imported message,
-    /// which is unread for nobody. But a chat without `recent` still counts by the rules of format
-    /// 3, which make no such exception.
+    /// which is unread for nobody. But a chat that has had no command in format 4, and so has no
+    /// `recent`, still counts by the rules of format 3, which make no such exception.
     func message(amendedBy amending: Amending) -> RecentMessage? {
         guard let author = amending.checked?.author,
             recent == nil || amending.facts?.isImported != true
@@ -207,6 +209,7 @@ extension ChatState {
                 || amending.checked?.summary?.reactions.isFull == true
             return isOn && isFull ? .refused(.tooManyReactions) : nil
         case .pin(let isOn):
+            // Erasing a user removes the pins of the user's messages, so none may be added.
             if isOn, amending.usesTree, rules.erased[author] != nil { return unchanged }
             guard pins.contains(amendment.target) != isOn else { return unchanged }
             let isFull = keptPins(for: amending, rules.expiry).count >= Amendment.pinsMaximum
@@ -215,7 +218,7 @@ extension ChatState {
     }
 
     /// The pins that remain if a further message is pinned. Pins of expired messages are dropped
-    /// only when there is no room, because a retention can be undone.
+    /// only when there is no room, because such messages come back if the retention is lifted.
     private func keptPins(for amending: Amending, _ expiry: Expiry) -> [SequenceNumber] {
         guard pins.count >= Amendment.pinsMaximum, expiry.isUsed else { return pins }
         return pins.filter { seq in
@@ -301,8 +304,8 @@ extension ChatState {
         }
     }
 
-    /// Updates `pins`. Only the last amendment of a message matters, so a restore may safely replay
-    /// amendments.
+    /// Updates `pins`. Only the last pin, unpin or deletion of a message matters, so it is safe to
+    /// replay amendments when a snapshot is loaded.
     mutating func recordPins(in amendment: Amendment) {
         switch amendment.action {
         case .edit, .react: return

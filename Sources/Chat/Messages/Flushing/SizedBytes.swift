@@ -1,6 +1,7 @@
 internal import Base
 
-// Sections of a packed chat that begin with their length, so that a reader can skip them.
+// An idle chat stays in memory as encoded bytes. Some sections of that encoding begin with their
+// length, so that a reader can skip them.
 
 extension ByteWriter {
     /// Writes the length of what `body` writes as a varint, and then these bytes.

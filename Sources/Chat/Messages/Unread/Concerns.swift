@@ -22,7 +22,7 @@ struct Concerns: Sendable {
     let recent: RecentMessages
     /// How far the member has cleared the chat, and whom the member has blocked.
     let hidden: HiddenMessages
-    /// The authors and lifetimes of the messages that are unread mentions.
+    /// The authors of the messages that are unread mentions, and when those messages expire.
     let mentioning: MentioningMessages
     private let erased: SortedMap<UserID, UInt64>
     let expiry: Expiry
@@ -33,8 +33,9 @@ struct Concerns: Sendable {
     ) {
         (member, mentioning) = (summary.member, summary.mentioning)
         (self.hidden, self.erased, self.expiry) = (hidden, erased, expiry)
-        // A chat that has had no command in format 4 is counted as it will be right after its first
-        // such command.
+        // A chat gets its list of recent messages with its first command in cluster format 4. Until
+        // then, count as that command will: the list is empty, and the member's unread messages are
+        // all in the sums of `OlderMessages`.
         recent = summary.recent ?? RecentMessages(after: summary.end)
         if summary.recent == nil { member.main.older = OlderMessages(of: member, at: summary.end) }
         // A mention in a thread's first message makes the member follow the thread, unless the
@@ -52,6 +53,8 @@ struct Concerns: Sendable {
         guard entry.kind == .message, entry.body != nil, let lifetime = entry.lifetime else {
             return nil
         }
+        // Replies up to `recent.start` are from before format 4, and count as part of the main
+        // conversation.
         return RecentMessage(
             seq: entry.seq, author: entry.from, lifetime: lifetime,
             thread: entry.seq > recent.start ? entry.thread : nil)
@@ -97,8 +100,8 @@ extension ChatTable {
         Concerns(of: summary, without: hidden, erased: erasures.users, expiry)
     }
 
-    /// Nil if the user is not a member. An idle chat is kept as bytes, and is fully decoded only if
-    /// the user has unread mentions.
+    /// Nil if the user is not a member. An idle chat is kept as bytes, and its quick summary lacks
+    /// `mentioning`. So the whole chat is decoded if the user has unread mentions.
     func concerns(of user: UserID, in chat: ChatID, without hidden: HiddenMessages) -> Concerns? {
         guard let short = summary(of: chat, for: user) else { return nil }
         guard !short.member.allMentions.isEmpty else { return concerns(of: short, without: hidden) }

@@ -13,7 +13,8 @@ struct ColdCache: Sendable {
         var bytes: Bytes?
     }
 
-    /// At most 28 MiB, for eight downloads at full speed. Further ones read fewer parts ahead.
+    /// With parts of up to 448 KiB, that is at most 28 MiB. It suffices for eight downloads at full
+    /// speed. Further ones read fewer parts ahead.
     private static let reservationsMaximum = 64
     /// A download that has not taken its part after this time is slow or has ended.
     private static let reservationLifetime: Duration = .seconds(3)
@@ -49,6 +50,7 @@ struct ColdCache: Sendable {
         if let index = reservations.firstIndex(where: { $0.part == part }) {
             reservations[index].bytes = bytes
         } else if bytes.count <= bytesMaximum / 2 {
+            // `recent` has two generations of half its size, and a part must fit into one.
             recent.insert(bytes, for: part, bytes: bytes.count)
         }
     }

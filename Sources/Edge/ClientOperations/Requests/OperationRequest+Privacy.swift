@@ -11,8 +11,8 @@ extension OperationRequest {
     /// The caller, for a query whose answer depends on whom the caller may find.
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
 
-    /// Refuses the call if `isConfined`. Use it for calls with which users would contact each other
-    /// without the app, such as invites.
+    /// Refuses the call if `isConfined`. Use it for calls that would bring users together without
+    /// the app's server, such as invites.
     func refuseIfConfined() throws(ErrorReport) {
         guard isConfined else { return }
         throw ErrorReport(.notAllowed, "only the app brings users together (accounts.reach)")

@@ -9,6 +9,7 @@ import MessageWire
 extension GatewayInstance {
     @inline(__always) mutating func post(_ post: Post, for context: RequestContext) {
         if refusesMessages { return shedMessage(for: context) }
+        // `check` returns true if it has taken over the post, to show it to the app's server first.
         if !checks.isOn || !check(post, for: context) { postUnchecked(post, for: context) }
     }
 
@@ -32,15 +33,16 @@ extension GatewayInstance {
         answer(exchange, .refused(report), on: context.connection)
     }
 
-    /// Sends a post to its chat. The holds keep its attachments from being deleted meanwhile.
+    /// Sends a post to its chat. Each hold is a temporary reference that keeps one of the post's
+    /// attachments from being deleted meanwhile.
     mutating func submit(_ post: Post, holding holds: [AttachmentHold], for context: RequestContext)
     {
         guard !holds.isEmpty else { return submit(post, for: context) }
         ask(.command(.post(post), chat: post.chat), .heldPost(holds, context, now.monotonic))
     }
 
-    /// Sends a post to its chat. A removal may go into the audit log, which needs the name of the
-    /// caller's server key.
+    /// Sends a post to its chat. A post that deletes a message or removes another user's reaction
+    /// may go into the audit log, which needs the name of the caller's server key.
     mutating func submit(_ post: Post, for context: RequestContext) {
         ask(
             .command(.post(post), chat: post.chat),
@@ -70,8 +72,9 @@ extension GatewayInstance {
         return .sent(receipt)
     }
 
-    /// The recipients who have no socket on any node. It is `mutating` only so that Swift does not
-    /// copy the gateway.
+    /// The recipients who have no socket on any node. Nil if the chat has named no recipients, as
+    /// in a chat with over 100 members. It is `mutating` only so that Swift does not copy the
+    /// gateway.
     private mutating func offline(among recipients: [UserID]) -> [UserID]? {
         guard !recipients.isEmpty else { return nil }
         for user in recipients where connected.isConnected(user) {

@@ -16,8 +16,8 @@ struct RevokedTokens: Sendable {
     /// Rises with each change that can invalidate a token. A cached check of a token stores this
     /// number, and is invalid once it differs.
     private(set) var count: UInt64 = 0
-    /// The token epoch of each partition of accounts. A token's signature covers its epoch, so a
-    /// new epoch invalidates all earlier tokens.
+    /// For each partition of accounts, its token epoch: a number that goes into the signature of
+    /// each token. An operator changes it to invalidate all earlier tokens.
     private var epochs = [TokenEpoch](repeating: .first, count: PartitionRange.allPartitions.count)
     /// The partitions whose list this node has still to read. Their users get no access.
     private var unread: [PartitionRange] = []
@@ -45,8 +45,8 @@ struct RevokedTokens: Sendable {
         }
     }
 
-    /// The whole list of these partitions was read. Drops the revocations that their group has lost
-    /// in a recovery.
+    /// The whole list of these partitions was read. A revocation whose index is still zero from
+    /// `forgetIndexes` was not in that list: its group has lost it in a recovery, so it is dropped.
     mutating func confirm(_ partitions: PartitionRange, in epoch: TokenEpoch) {
         for partition in partitions { epochs[Int(partition)] = epoch }
         count += 1

@@ -4,9 +4,9 @@ import Base
 import ZooKeeperWire
 
 extension AdminOperations {
-    /// The routes that show the node list, add and remove nodes, move replicas and split groups.
-    /// The directive `survey` collects a status report from every node, and then starts the given
-    /// steps.
+    /// The routes that show the node list, add and remove nodes, move replicas and split groups. A
+    /// `passing` route only turns its request into directives. The directive `survey` collects a
+    /// status report from every node, and then starts the given steps.
     static let growth: [ServedRoute] = [
         .passing(AdminRoutes.addNode) { input, moment in
             [.survey(GiveOrder(.add(input), at: moment))]
@@ -74,6 +74,7 @@ struct GiveOrder: ResumedSteps {
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         do throws(GrowthOrder.Refusal) {
             switch result.take() {
+            // `object` is an answer of the S3 bucket, which these steps never ask.
             case nil, .object: return [.survey(self)]
             case .reports(let reports):
                 plan = try order.plan(GrowthFacts(of: node, reports: reports))

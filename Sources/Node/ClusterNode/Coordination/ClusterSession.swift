@@ -15,7 +15,8 @@ package enum TableChange: Hashable, Sendable {
     case assignment(ReplicaGroupID)
     /// The assignment that an operator's change needs before Raft begins it.
     case groupChange(GroupChangeRequest, ConfigurationChange)
-    /// The assignment that ZooKeeper's `reconfig` needs before Raft begins the change.
+    /// The assignment that ZooKeeper's `reconfig` needs before Raft begins the change. `toPublish`
+    /// is the new content of `/zookeeper/config`.
     case reconfiguration([NodeID], toPublish: ServerList, for: CoordinationRequester)
     /// The recovery of a group from this node's replica, for an operator who waits on this
     /// connection.
@@ -30,8 +31,8 @@ package enum TableChange: Hashable, Sendable {
     /// The node-list record of a node that has asked to join. Nobody waits, because that node asks
     /// again.
     case record
-    /// Keeps a longer retention of messages after the tree was recovered: see `RecoveredTree`.
-    /// Nobody waits, because the periodic check tries again.
+    /// Writes a longer retention of messages again, which a group has adopted and the tree has lost
+    /// in a recovery: see `RecoveredTree`. Nobody waits, because the periodic check tries again.
     case keptRetention
     /// A change of the node list or the assignments, for an operator who waits on this connection.
     case order(for: ConnectionID)
@@ -62,7 +63,8 @@ package struct ClusterSession: Sendable {
         /// the answer to a read would then not prove that the leader has restarted the session's
         /// timeout.
         case touch(CoordinationSessionID)
-        /// Ask the leader for a read index, and report that to `renewalAnswered`.
+        /// Ask the leader for a read index, and report that to `renewalAnswered`. Such a *renewal*
+        /// confirms the registration without waiting behind the session's unanswered requests.
         case renew
         /// The tree accepted or refused a change. With `connectionLoss`, the outcome is unknown.
         case finished(TableChange, ZooKeeperError?)
@@ -227,7 +229,7 @@ package struct ClusterSession: Sendable {
         switch stage {
         case .registering, .registered:
             stage = .leaving
-            // The node is fenced from now on, whenever the session ends.
+            // The node is fenced from now on, however long the closing takes.
             confirmedUntil = nil
             return [ask(.closeSession, .closing, at: now)]
         case .away, .greeting:
@@ -392,6 +394,7 @@ package struct ClusterSession: Sendable {
             guard case .results(let results) = try reply.body(answering: .multi) else {
                 return .marshallingError
             }
+            // The operations after the one that failed report `runtimeInconsistency`.
             for case .failed(let error) in results where error != .runtimeInconsistency {
                 return error
             }

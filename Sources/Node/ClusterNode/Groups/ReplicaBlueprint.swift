@@ -45,7 +45,9 @@ struct ReplicaBlueprint: Sendable {
         self.seed = seed
     }
 
-    /// The replica of a successor, with the id of the parent's replica, or of a rebuilt group.
+    /// A replica that begins with a given state. Either its group is the successor of a split
+    /// group, and `replica` is the id of the parent's replica. Or an operator rebuilds a group that
+    /// has lost all its replicas.
     init(_ group: GroupPlan, _ image: SuccessorImage, as replica: ReplicaID, seed: UInt64) {
         let material = image.material
         self.group = group
@@ -90,8 +92,8 @@ struct ReplicaBlueprint: Sendable {
         var settings = plan.settings.replica
         switch group.kind {
         case .coordination:
-            // Clients of a follower get their replies once it has applied: it must learn at once
-            // what is committed.
+            // A follower answers its ZooKeeper clients only after it has applied their writes. So
+            // it must learn at once what is committed.
             settings.raft.commitNoticeDelay = .zero
         case .membership: break
         case .messages:
@@ -104,7 +106,7 @@ struct ReplicaBlueprint: Sendable {
 }
 
 extension Recovery {
-    /// The groups of the log and those of the configuration file, ascending.
+    /// The groups that the write-ahead log has, and those of the configuration file, ascending.
     func plans(and plan: NodePlan) -> [GroupPlan] {
         Set(groups.keys + plan.groups.map(\.id)).sorted().map(plan.group)
     }

@@ -59,7 +59,7 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 
     public init() {}
 
-    /// Returns what to ask, and the number under which the partial answers arrive.
+    /// Returns the query for each group, and the id with which to pass their answers to `received`.
     ///
     /// - Parameter partitions: for each user of the query, in the same order, the partitions that
     ///   have the user's chats.

@@ -13,8 +13,9 @@ import Settings
 /// The state and the counters of a node's components at one moment. Monitoring derives its rates,
 /// its signs of trouble (symptoms) and the metrics from these readings.
 ///
-/// The initializer reads the components that have modules of their own, and the node sets the
-/// variables. Do not keep readings: the next change of a replica would copy its state.
+/// The initializer reads the components that this module can import, and `NodeInstance` then sets
+/// the `var` properties. Do not store a value of this type: it shares the replicas' memory, so the
+/// next change of a replica would copy that replica's whole state.
 public struct NodeReadings: Sendable {
     let moment: Moment
     public let status: NodeStatus
@@ -31,7 +32,8 @@ public struct NodeReadings: Sendable {
     let traffic: GatewayTraffic
     /// The history files and attachment parts that each replica lacks.
     let shortfalls: [HistoryShortfall]
-    /// Files that the node keeps only because they may be the last copies.
+    /// History files and attachment parts that the node keeps only because its copies may be the
+    /// last ones in the cluster.
     let keptHistory: [HistoryFile]
 
     public var settings: NodeSettings = NodeSettings()
@@ -41,6 +43,7 @@ public struct NodeReadings: Sendable {
     /// What only the shell knows, such as the process's memory and its certificates.
     public var vitals: NodeVitals = NodeVitals()
     public var isFenced: Bool = false
+    /// The requests to replica groups that wait in this node's router.
     public var requestsWaiting: Int = 0
 
     /// How many segment files the write-ahead log has.
@@ -62,7 +65,8 @@ public struct NodeReadings: Sendable {
 
     /// The links to the other nodes, except removed ones.
     public var links: [PeerLinkStatus] = []
-    /// For how long each silent node has been silent.
+    /// The peers that have sent nothing lately, and for how long. The time is zero for a peer that
+    /// is not connected.
     public var silences: [(node: NodeID, time: Duration)] = []
     /// The peers that are connected and not silent.
     public var heardPeers: [NodeID] = []
@@ -72,7 +76,7 @@ public struct NodeReadings: Sendable {
     public var dropped: [DroppedCount] = []
     /// How far the time that all nodes agree on is ahead of this node's clock.
     public var clockOffsetMilliseconds: Int64 = 0
-    /// The only peer whose clock this node knows; nil if there are more, or none.
+    /// The peer with whose clock this node compares its own, if it knows the clock of exactly one.
     public var onlyOtherClock: NodeID?
     public var agreedTime: WallTime {
         WallTime(milliseconds: moment.wall.milliseconds &+ clockOffsetMilliseconds)
@@ -84,9 +88,10 @@ public struct NodeReadings: Sendable {
     public var withoutBackupSince: WallTime?
     /// This node's state in the cluster's node list.
     public var rosterState: NodeRecord.State = .active
-    /// The groups that should serve. Nil until the tables name them; `groupsOfFile` counts until
-    /// then.
+    /// The replica groups that should exist according to the cluster's tables; nil until the tables
+    /// name them.
     public var planned: [PlannedGroup]?
+    /// The replica groups of the configuration file, which are used while `planned` is nil.
     public var groupsOfFile: [GroupPlan] = []
     /// The replica moves, node removals and splits that are in progress.
     public var changes: [RunningChange] = []

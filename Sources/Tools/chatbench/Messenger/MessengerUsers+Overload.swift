@@ -23,7 +23,8 @@ extension MessengerUsers {
         }
     }
 
-    /// Users type first, so their messages reach a new rate only after this time.
+    /// A simulated user types for a second before sending a message, so the messages reach a new
+    /// rate only after this time.
     private static let rateChangeTime: Duration = .milliseconds(1_200)
     private static let recoveryTime: Duration = .seconds(5)
 

@@ -106,7 +106,8 @@ struct ChatUpload {
             }
             var answer = try send()
             if chat.isDirect, answer.body["field"] == "external" {
-                // Two people have one direct chat, also if the export has it under two ids.
+                // The cluster has refused the external id. Two people have only one direct chat,
+                // even if the export has it under two ids, so ask for that chat without an id.
                 body.set("external", to: .null)
                 answer = try send()
             }

@@ -105,13 +105,14 @@ struct MessageMatch {
         }
     }
 
-    /// Whether the export has messages that were erased here with their author's account.
+    /// Whether the export has messages whose texts the cluster has erased with their author's
+    /// account.
     var hasErased: Bool {
         zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
     }
 
-    /// The export and the stored chat are the two sides. A side agrees if most of its messages in
-    /// the period that both cover are on the other side too.
+    /// 0, 1 or 2. The export and the stored chat are the two sides. A side agrees if, in the period
+    /// that both cover, it has fewer unpaired messages than `sharedCount`.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
         let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)
@@ -180,7 +181,9 @@ struct MessageMatch {
         pair(
             exported: { _ in Likeness() },
             stored: { $0.textHash == nil && !known.contains($0.from) ? Likeness() : nil })
-        // In the last minute, and where a message had to take a later time, the order decides.
+        // Pair the rest by their order: a message takes the first fitting stored message after the
+        // partner of the one before it. That finds edits in the last minute, and messages to which
+        // the earlier import gave a later time because times in a chat must not decrease.
         for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
             guard let previous = pairs[number - 1] else { continue }
             // Skip equal lines that are paired already, because those of a burst may be paired in

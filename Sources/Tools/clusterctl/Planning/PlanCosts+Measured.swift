@@ -16,8 +16,9 @@ extension PlanCosts {
         static let idleTLS = (connect: 473.0, socketKibibytes: 18.3)
         /// `direct`: `connect_cpu_us`.
         static let connect = 66.0
-        /// `message_cpu_us` of `direct_plain` and `direct_tls`, each divided by that of `direct`.
-        /// A message costs more at their low rate than on a node that is half used.
+        /// `message_cpu_us` of `direct_plain`, which has no typing or receipts, and of
+        /// `direct_tls`, each divided by that of `direct`. Only the ratios are used, because a
+        /// message costs more at the low rate of these cases than on a node that is half used.
         static let directRatios = (plain: 0.46, tls: 1.17)
         /// `direct_busy`: `message_cpu_us` and `first_thread_pct`.
         static let directBusy = (message: 403.0, firstThreadPercent: 86.0)
@@ -51,8 +52,9 @@ extension PlanCosts {
             costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
     }
 
-    /// The times of operations in clusters of three sizes, ascending by nodes. `scripts/costs
-    /// --phone` counts them, at the rates that the plan assumes.
+    /// The times of operations in clusters of three sizes, ascending by nodes. `memberships` is the
+    /// number of chats of one user, and `sync` is the sync of a chat list. `scripts/costs --phone`
+    /// counts the times, at the rates that the plan assumes.
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),
