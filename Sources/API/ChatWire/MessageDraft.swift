@@ -1,8 +1,8 @@
 public import Base
 import ChatTypes
 
-/// A message, or an edit, deletion, reaction or pin, as a client sends it: the members of `send`,
-/// `edit`, `delete`, `react` and `pin`, and the body of `POST /v1/chats/{id}/messages`.
+/// A message, or an edit, deletion, reaction or pin, as a client sends it: the fields of the frames
+/// `send`, `edit`, `delete`, `react` and `pin`, and the body of `POST /v1/chats/{id}/messages`.
 public struct MessageDraft: Hashable, Sendable {
     public var clientID: ClientMessageID
     /// UTF-8, at most `Limits.textScalarsMaximum` scalars.
@@ -41,8 +41,8 @@ public struct MessageDraft: Hashable, Sendable {
 }
 
 extension MessageDraft: JSONBody {
-    /// Reads a body with the fast reader. Nil unless the body has only `client_id`, `seen` and a
-    /// text without escapes.
+    /// Reads a simple body in one pass, without the general JSON decoder. Nil unless the body has
+    /// only `client_id`, `seen` and a text without escapes.
     public static func plain(in bytes: Bytes) -> MessageDraft? { PlainFrameReader.readDraft(bytes) }
 
     public init(decoding bytes: Bytes) throws(FrameFailure) {
@@ -76,7 +76,8 @@ extension MessageDraft: JSONBody {
         // `seen` applies only to this entry's thread, or only to the main conversation.
         if extras?.limitsSeenToColumn == true { json.member("threads", false) }
         json.member("reply_to", ifAny: replyTo)
-        // An edit replaces these fields even with an empty value, so that value must be written.
+        // An edit clears one of its `editedFields` by an empty value, so that value must be
+        // written.
         let given = extras?.editedFields ?? []
         json.members(
             "mentions", ifAny: given.contains(.mentions) || !mentions.isEmpty ? mentions : nil)

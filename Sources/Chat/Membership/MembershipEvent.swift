@@ -17,7 +17,7 @@ public enum MembershipEvent: Hashable, Sendable {
     /// the listed users may see the presence of the user `of`.
     case audienceChanged(of: UserID, [UserID])
     /// An event that matters for the account's security, such as a new password. For the nodes on
-    /// which the user has a socket.
+    /// which the user has a socket. The log-in `except` has caused the event, and is not told.
     case accountChanged(UserID, AccountEvent, except: LogInID?)
 
     /// Roughly the number of bytes that `encode(into:)` writes.

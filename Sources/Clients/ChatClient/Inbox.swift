@@ -14,8 +14,8 @@ public struct Inbox: AsyncSequence, Sendable {
     /// not matter, and a slow reader holds only one page in memory.
     public struct AsyncIterator: AsyncIteratorProtocol {
         private static let retryInterval = Duration.milliseconds(500)
-        /// The reader also looks again after this time without a push, because the list leaves out
-        /// the chats of a message group that has no majority.
+        /// The iterator also begins a round after this time without a push, because the chat list
+        /// leaves out the chats of a message group while that group has no majority.
         private static let quietMaximum = Duration.seconds(5)
 
         private let client: RookeryClient
@@ -70,7 +70,8 @@ public struct Inbox: AsyncSequence, Sendable {
                 )
                 .value(ConversationPage.self)
                 for row in page.chats {
-                    // Skip the chat if its newest entry is the one at the iterator's position.
+                    // Skip the chat if its newest entry is the one at the iterator's position. A
+                    // `digest` is an entry's hash.
                     if let last = row.last, last.digest == positions.chats[row.chat]?.digest {
                         continue
                     }

@@ -96,7 +96,7 @@ extension RookeryClient {
         try await deleteAccount(proof: DeletionRequest(password: password.map { Bytes($0) }))
     }
 
-    /// Deletes an account that may have a second factor.
+    /// Like `deleteAccount(password:)`, but `proof` can also have the code of a second factor.
     public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
         if proof.password != nil { try await requirePrivacyCalls() }
         try await perform(.deleteOwnUser, body: proof.encoded())

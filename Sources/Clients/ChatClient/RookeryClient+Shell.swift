@@ -8,8 +8,8 @@ extension RookeryClient {
     private static let silenceMaximum = Duration.seconds(60)
 
     /// Connects, and returns when the client has read the list of chats and fetched what it lacks.
-    /// From then on it reports every new entry. A client that was resumed with a folder has no
-    /// token yet, and returns at once.
+    /// From then on it reports every new entry. A client that was resumed from its local storage
+    /// (`folder`) has no token yet. It then only schedules a token refresh, and returns at once.
     func start() async throws(ChatClientFailure) {
         // Messages may have expired while no client ran.
         saveCache()
@@ -65,6 +65,7 @@ extension RookeryClient {
             case .report(let report): if ending == nil { handle(report) }
             }
         }
+        // Send the next of the unsent messages in the local storage.
         sendBatches()
         setTimer()
         return value
@@ -158,8 +159,8 @@ extension RookeryClient {
         instance.replaceNodes(addresses)
     }
 
-    /// The node has refused the token or the session. A refresh shows whether the log-in is still
-    /// valid.
+    /// The node has refused the token or the session. A token refresh shows whether the log-in is
+    /// still valid.
     private func didStop(_ reason: Disconnection) {
         cancelBatches()
         if case .refused(let report) = reason, !report.code.concernsLogin {

@@ -10,8 +10,8 @@ public import ChatWire
 /// ```
 ///
 /// The client sends a message again with the same client id, on any node, until it is acknowledged
-/// or rejected for good; the cluster stores it once. Entries of followed chats are reported in
-/// order and once, even if pushes are lost or repeated.
+/// or rejected for good; the cluster stores it once. The client reports each chat's entries to the
+/// app in order and once, even if pushes are lost or repeated.
 public struct ChatClientInstance: Sendable {
     enum Link: Sendable {
         case idle
@@ -53,7 +53,7 @@ public struct ChatClientInstance: Sendable {
     var output = ByteWriter()
 
     var sends = SendQueue()
-    /// A lower bound for the first deadline of `sends`.
+    /// When to check `sends` for a late answer or a due retry. It may be too early, but never late.
     var sendsDeadline: Instant?
     var requests: SortedMap<Int64, PendingRequest> = SortedMap()
     /// The frame id of the last request. It counts down from 0.
@@ -86,6 +86,7 @@ public struct ChatClientInstance: Sendable {
     /// received, and `acknowledgedPush` the highest that a ping has reported back.
     var lastPush: UInt64 = 0
     var acknowledgedPush: UInt64 = 0
+    /// The interval between pings.
     var heartbeat = Duration.seconds(30)
     /// Whether the app is in the foreground, as it last said; nil if it never did.
     var isInFront: Bool?
@@ -245,7 +246,7 @@ public struct ChatClientInstance: Sendable {
     /// The number of pushed entries that were dropped as duplicates.
     public var repeatsCount: Int { follower.repeatsCount }
 
-    /// The last reported entry of a followed chat; nil if the chat is unknown.
+    /// The chat's last entry that was reported to the app; nil if the chat is unknown.
     public func position(of chat: ChatID) -> SequenceNumber? { follower.chats[chat]?.seq }
 
     /// Whether all entries that are known to exist have been reported.

@@ -13,7 +13,9 @@ import Base
 ///       ◀── welcome ────────────────────────────
 ///     open
 ///
-/// The challenge and the proof have the sender's cluster id.
+/// The challenge and the proof have the sender's cluster id. A node that learns a missing part of
+/// its own id after that sends the id again when the link opens (`tellID`). `Incarnation(0)` stands
+/// for a peer's process that is not known yet.
 ///
 /// The ping and the pong are large, so a link that loses large packets never opens. A node with a
 /// wrong MTU therefore has no links, and stops serving like any node that is cut off. If only one
@@ -35,6 +37,7 @@ extension PeeringInstance {
         _ index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
+        // A relaying node recognises the connection by the nonce that was announced to it.
         let nonce =
             links[index].detour?.nonce ?? PeerNonce(high: random.next(), low: random.next())
         links[index].decoder = PeerFrameDecoder(formats: identity.formats)
@@ -93,6 +96,7 @@ extension PeeringInstance {
         if let reason = rejection(of: hello, frame) {
             return reject(hello, connection, reason, at: moment, into: &directives)
         }
+        // Refuse the dialer if a peer has reported that another process runs with its node id.
         if let running = reportedProcess(of: hello.dialer, at: moment.monotonic),
             running != frame.sender
         {
@@ -356,6 +360,7 @@ extension PeeringInstance {
         links[index].backlogBytes = 0
         links[index].isConfirmed = false
         links[index].watch = PeerLink.Watch(checkAt: Self.nextCheck(after: now))
+        // `condition` describes the direct path, so it is not `works` while the link is relayed.
         if links[index].detour == nil {
             links[index].record(.works, at: now)
         } else if links[index].condition == .works {

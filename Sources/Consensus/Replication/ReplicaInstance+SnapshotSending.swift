@@ -67,6 +67,7 @@ extension ReplicaInstance {
         wantPiece(to: member, from: 0, at: now, into: &directives)
     }
 
+    /// Asks the node's rate limiter for permission to send the piece at `offset`.
     private mutating func wantPiece(
         to member: RaftMember, from offset: Int, at now: Instant,
         into directives: inout [ReplicaDirective]
@@ -136,7 +137,8 @@ extension ReplicaInstance {
         translate(at: now, into: &directives)
     }
 
-    /// Ends transfers to silent followers, and drops bytes that no transfer needs any more.
+    /// Ends transfers to silent followers. It also drops an offer that is no longer used, and on a
+    /// follower a partly received snapshot (`arrival`) that gets no more pieces.
     mutating func giveUpLateTransfers(at now: Instant, into directives: inout [ReplicaDirective]) {
         for (member, transfer) in snapshots.transfers {
             guard case .sent(_, let deadline) = transfer.phase, deadline <= now else { continue }

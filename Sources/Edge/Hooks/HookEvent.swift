@@ -21,14 +21,16 @@ package struct HookEvent: Sendable {
     /// What a notification is about. A device needs only the newest one of each topic.
     package enum Topic: Hashable, Sendable {
         case chat(ChatID)
-        /// A silent event, which shows nothing and corrects the badge after the user has read.
+        /// A silent event, which shows nothing. It corrects the unread count on the app's icon
+        /// after the user has read in this chat.
         case reading(ChatID)
         /// A friend request from this user.
         case friendship(UserID)
     }
 
-    /// The unit that is held back if an event is refused: a chat's entries or all reports, which
-    /// must stay in order, or a single notification.
+    /// The events that wait for a retry together if one of them is refused. A chat's entries share
+    /// a lane because they must stay in order, and so do all reports. Each notification has its
+    /// own.
     package enum Lane: Hashable, Sendable {
         case chat(ChatID)
         case notification(DeviceID, Topic, SequenceNumber)
@@ -71,8 +73,8 @@ package struct HookEvent: Sendable {
     private(set) var payload: Payload
     /// When the content in the payload expires.
     var expires: WallTime?
-    /// The chat and the users that the event is about. A hook can ask for the app's own ids of
-    /// these.
+    /// The chat and the users that the event is about. A hook can ask for their external ids, by
+    /// which the app's server knows them.
     private(set) var subjects = EventSubjects()
 
     package init(
@@ -99,7 +101,7 @@ package struct HookEvent: Sendable {
 
     var document: Bytes? { if case .document(let bytes) = payload { bytes } else { nil } }
 
-    /// Adds the app's own ids of `subjects` to the JSON.
+    /// Adds the external ids of `subjects` to the JSON.
     mutating func add(_ ids: ExternalIDs) {
         if let document { payload = .document(subjects.adding(ids, to: document)) }
     }

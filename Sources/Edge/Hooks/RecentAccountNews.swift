@@ -6,11 +6,11 @@ import Base
 /// No group stores which news was sent. So a new leader sends the recent news again, in case the
 /// previous leader died before it could.
 struct RecentAccountNews: Sendable {
-    /// How long news is kept: enough for the 2 s for which a notification waits, and for an
-    /// election.
+    /// How long news is kept. It must outlast the 2 s for which a leader delays a notification to
+    /// see whether the user is using the app, plus the election of the next leader.
     private static let lifetimeMilliseconds: Int64 = 10_000
-    /// Older news counts as a replay of the log. This exceeds the lifetime, so that news from a
-    /// leader whose clock is a little behind still notifies.
+    /// Older news counts as a replay of the log, and causes no notification. This exceeds the
+    /// lifetime, so that news from a leader whose clock is a little behind still notifies.
     private static let replayMilliseconds: Int64 = 30_000
     /// The most news that is kept. Further news replaces the oldest.
     private static let countMaximum = 4_096

@@ -51,7 +51,8 @@ public enum NodeEvent: Sendable {
     /// Asks for a monitoring sample, once a second, with the lines that were logged since the last
     /// one.
     case sampleRequested(logged: [(time: WallTime, line: LogLine)])
-    /// The disk has carried out the storage directives that come before this token in its lane.
+    /// The disk has carried out the storage directives before this token, which marks a place in
+    /// the queue of one `StorageLane`.
     case storageCompleted(StorageToken)
     /// The disk had no space for the directives before the token. The token never belongs to the
     /// write-ahead log, which has a reserve.
@@ -96,7 +97,8 @@ public enum WorkRequest: Sendable {
     /// Compares with a crypt(3) string. Nil stands for an unknown user and takes the same time.
     case verify(password: Bytes, hash: Bytes?)
     case encode(any MachineSnapshot)
-    /// Decode a snapshot, or run another long computation of this type. The result is `restored`.
+    /// Decode a snapshot, or run another long computation that is wrapped as a
+    /// `MachineRestoration`. The result is `restored`.
     case restore(any MachineRestoration)
     /// Make a successor's state in a split. It is like `restore`, but urgent, because clients wait.
     case makeSuccessor(any MachineRestoration)
@@ -164,8 +166,9 @@ public enum NodeDirective: Sendable {
     /// The cluster does not admit this node. End the process at once. A supervisor should not start
     /// it again.
     indirect case refuse(NodeRefusal)
-    /// End the process at once and start it again, because the node has set a rolled-back log aside
-    /// or changed its state on the disk.
+    /// End the process at once and start it again. The node has set its log aside, either because
+    /// the disk was rolled back to an older state, or because the node has founded a cluster
+    /// although it belongs to another one.
     case restart
     /// The graceful stop is complete: everything is sent and durable.
     case finished

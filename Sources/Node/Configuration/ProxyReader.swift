@@ -55,8 +55,8 @@ enum ProxyReader {
                 list.line, "\"direct\" in \"proxy\" may have up to \(directMaximum) elements")
         }
         return list.elements.compactMap { element in
-            // A domain suffix such as `.svc` is valid if it completes a host name. The end of an IP
-            // address does not.
+            // A domain suffix such as `.svc` is valid if it completes a host name. A suffix of an
+            // IP address, such as `.0.7`, completes none.
             if case .text(let text) = element.content,
                 HostName.isValid(text.hasPrefix(".") ? "host" + text : text), text != "."
             {

@@ -3,9 +3,9 @@ import Settings
 
 /// Reads the section `push`.
 enum PushSettingsReader {
-    /// The Web Push contact in the configuration files that this project writes. Push services
-    /// write to the contact if something is wrong. Its domain is reserved for examples, so no
-    /// stranger gets the mail. Unlike `localhost` it is in the public DNS, as Apple demands.
+    /// The Web Push contact in generated configuration files. Push services write to the contact if
+    /// something is wrong. Its domain is reserved for examples, so no stranger gets the mail.
+    /// Unlike `localhost` it is in the public DNS, as Apple demands.
     static let sampleContact = "mailto:ops@example.org"
 
     /// The contact is limited because it is part of a header of each request.
@@ -100,6 +100,7 @@ enum PushSettingsReader {
         return topics
     }
 
+    /// Reads `url`, with which tests send the requests to another server than the push service.
     private static func address(_ reader: inout ObjectReader) -> HookAddress? {
         guard let url = reader.textIfAny("url") else { return nil }
         if let address = HookAddress(url), address.target == "/", HostName.isValid(address.host) {

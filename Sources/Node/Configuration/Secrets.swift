@@ -7,6 +7,7 @@ public struct SecretsFailure: Error, Hashable, Sendable, CustomStringConvertible
     public let path: String
     public let message: String
 
+    /// Whether the failure is that `path` does not exist.
     public var isMissing = false
 
     public var description: String { "\(path) \(message)" }

@@ -3,7 +3,8 @@ import ChatTypes
 import ChatWire
 
 // The schemas of chats, their members and their settings. In the names here, a conversation is a
-// chat, and a group is a group chat.
+// chat, and a group is a group chat. `noting` adds a description, and `reading(_:onlyWith:)` says
+// that a node ignores some fields unless the request has a certain other field.
 extension Schema {
     public static let importTime: Schema = time.noting(
         "The time of the entries that the call adds. It needs a server key with `import`.")

@@ -9,8 +9,9 @@ internal import MembershipWire
 // earlier.
 //
 // An `index` is a user's position in `users`. `send` applies a cross-partition command at once, or
-// queues it for another membership group. `tell` sends an update to the user's devices. A group
-// `isDivided` if other membership groups have some of the partitions.
+// queues it for another membership group. `tell` sends an update to the user's devices, and
+// `recount` has the unread counts on their app icons corrected. A group `isDivided` if other
+// membership groups have some of the partitions.
 extension MembershipMachine {
     /// Blocks `other`, who can then no longer write in the direct chat of the two. That takes
     /// effect when the chat's message group has applied the change.
@@ -25,8 +26,9 @@ extension MembershipMachine {
                 return .refused(.limitReached)
             }
             send(.endRelation(of: user, with: other, .removed), into: &effects)
-            // The blocker's devices must hear of the friendship's end first. An unblocking is also
-            // sent as `removed`, so after the block they would take this update for one.
+            // Remove the friendship from the blocker's account now, so that the devices hear of
+            // that before the block. An unblocking is also sent as `removed`, so after the block
+            // they would take this update for one.
             store(nil, of: user, with: other, as: .removed, into: &effects)
             users[index].friends.block(other)
             tell(index, .friend(other, .blocked), into: &effects)
@@ -95,12 +97,12 @@ extension MembershipMachine {
         guard let place = index(of: chat), chats[place].kind == .direct,
             let member = chats[place].memberIndex(of: right.writer)
         else { return .recorded }
-        // The mark `unheard` records that the member may not write.
+        // The flag `unheard` records that the member may not write.
         let marks: MemberMarks = right.mayWrite ? [] : .unheard
         if right.isNew || isDivided && chats[place].members[member].marks != marks {
             chats[place].setMarks(marks, at: member)
-            // Roles in direct chats never change, so `roleVersion` is free to record the version of
-            // this change.
+            // Roles in direct chats never change. `setRole` only stores this change's version in
+            // `roleVersion`, so that a retry can wait for the same change.
             chats[place].setRole(.member, at: member)
             _ = decide(
                 .mayWrite(right.writer, right.mayWrite), by: right.giver, in: place, into: &effects)
@@ -112,7 +114,7 @@ extension MembershipMachine {
 
 extension MembershipMachine {
     /// Whether the block exists. For a blocker in another membership group, this relies on the
-    /// facts that the command carries.
+    /// `UserFacts` that the caller has read from that group and put into the command.
     func has(_ block: UserBlock) -> Bool {
         guard let index = index(of: block.by) else { return isTold(.blocking, of: block.by) }
         return users[index].friends.hasBlocked(block.user)

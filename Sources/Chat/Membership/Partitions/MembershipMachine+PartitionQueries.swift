@@ -22,8 +22,9 @@ extension MembershipMachine {
     }
 
     /// Consequences are the work that a command has started: cross-partition commands, and changes
-    /// in the outbox. This returns those that are not done yet. A cross-partition command that was
-    /// applied here is replaced by the further work that it has caused, which its trail records.
+    /// in the outbox. This returns those that are not done yet, and those of other groups'
+    /// partitions. A cross-partition command that was applied here is replaced by the further work
+    /// that it has caused. `trails` records that work, and the command's reply.
     private func progress(of consequences: [Consequence]) -> PartitionAnswer {
         var (open, left) = (consequences, [Consequence]())
         var reply: MembershipReply?
@@ -35,6 +36,7 @@ extension MembershipMachine {
             switch next {
             case .change(let chat, let version):
                 guard let index = index(of: chat) else { continue }
+                // `delivered` has one element for each version that the message group has applied.
                 if UInt64(chats[index].delivered.count) < min(version, chats[index].version) {
                     left.append(next)
                 }

@@ -1,8 +1,10 @@
 internal import Base
 
-/// What restores and recoveries have left in the state: jumps of the ids, the token epoch, and the
-/// reconciliations, in which this group and another repair their differences after a loss. In a
-/// snapshot this state comes before the version byte.
+/// What restores and recoveries have left in a membership group's state: the ids that it skips
+/// because lost entries may have used them, the token epoch, and the reconciliations, in which this
+/// group and another repair their differences after a loss.
+///
+/// In a snapshot this is an optional prefix, before the version byte that begins the main state.
 struct Restores: Sendable {
     /// Records that this group was reconciled with another group while the two were in these
     /// timelines.
@@ -16,18 +18,18 @@ struct Restores: Sendable {
     private static let jumpsTag: UInt8 = 96
     private static let timelineTag: UInt8 = 97
 
-    /// The log index to which a restore of format 2 has jumped, or 0. Lower indexes may belong to
-    /// log entries that were lost.
+    /// The log index at which the group went on after a restore in format 2, or 0. Lower indexes
+    /// may belong to log entries that were lost.
     var index = LogIndex.zero
-    /// Maps indexes to ids. So does `chats`.
+    /// Maps a user's position in the state's array to the user's id. `chats` does so for chats.
     var users = Numbering()
     var chats = Numbering()
 
-    /// The last timeline that the state has followed. While it is nil, no field below changes.
+    /// The newest timeline that the state knows of. While it is nil, no field below changes.
     var timeline: Timeline?
     /// Each token's signature covers this number, so a new one invalidates all tokens.
     var tokenEpoch = TokenEpoch.first
-    /// New reports get ids above this one.
+    /// New abuse reports get ids above this one.
     var reportsSkipped: UInt64 = 0
     var agreements: SortedMap<ReplicaGroupID, Agreement> = SortedMap()
     /// The log index at which this group learned of the last recovery of a message group.

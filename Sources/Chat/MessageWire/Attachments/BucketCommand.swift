@@ -8,16 +8,17 @@ public import Base
 public enum BucketCommand: Hashable, Sendable {
     /// One step in the bucket's maintenance. It ignores the parts to which it does not apply.
     public enum Step: Hashable, Sendable {
-        /// After a restore, the new cluster has taken ownership of the bucket's prefix.
+        /// After a restore, the new cluster has written its id into the bucket as the owner of the
+        /// key prefix under which the objects are stored.
         case claimed
         /// The leader has written these parts and read them back.
         case copied([AttachmentPart])
-        /// The bucket's prefix may have been emptied, so the parts that are copied but not yet cold
-        /// must be copied again.
+        /// The bucket may have lost objects, so the parts that are copied but not yet cold must be
+        /// copied again.
         case recopy
         /// Orders a flush, at which the copied parts become cold.
         case cool
-        /// The leader has deleted these objects for the first time.
+        /// The leader has deleted these objects for the first of two times: see `forget`.
         case deleted([AttachmentPart])
         /// The leader has deleted these objects for the second time, a day later, in case a late
         /// upload has recreated them. So the group forgets them.

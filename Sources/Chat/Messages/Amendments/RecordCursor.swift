@@ -1,8 +1,9 @@
 internal import Base
 internal import ChatTypes
 
-/// Finds the amendments (edits, deletions, reactions and pins) of a message that are from before
-/// format 3. The chat's index has these as a numbered list of records, and later ones as a tree.
+/// Finds the amendments (edits, deletions, reactions and pins) that a message got before format 3.
+/// The chat's index of amendments has a numbered record for each of these. Later amendments are in
+/// an `AmendmentTree`, which this cursor does not read.
 ///
 /// An amendment lies after its message. So the cursor reads the chat's records backwards, as far as
 /// the oldest entry that it is asked about.
@@ -16,7 +17,8 @@ struct RecordCursor {
 
     private let history: ChatHistory
     private let end: AmendmentPosition
-    /// Records for messages after this position are skipped.
+    /// Records whose target has a higher `seq` are skipped. A request for such a target makes the
+    /// cursor begin again at the newest record.
     private var highest = SequenceNumber.zero
     /// The records up to this number are not read yet.
     private var pending: UInt64 = 0
@@ -61,6 +63,7 @@ struct RecordCursor {
             if pending == log.base.amendments.count { pendingThrough = log.base.amendments.last }
             return
         }
+        // History files store the index like a chat, with each record's number as its `seq`.
         let place = history.place(ofAmendment: pending)
         if !block.contains(where: { $0.contains(place.seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(place.seq) }) else { throw place }

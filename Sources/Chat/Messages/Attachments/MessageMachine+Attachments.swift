@@ -48,7 +48,8 @@ extension MessageMachine {
     /// One page of the claims that were made before `end`, beginning at the attachment `start`.
     ///
     /// - Parameter oldest: earlier claims are left out, except for those that an upload itself has
-    ///   made, and those with the time zero, which no accepted call has made.
+    ///   made, and those with the time zero. A hold adds its place's claim with that time, which
+    ///   stays zero unless the call is accepted.
     /// - Returns: the claims, and where the next page begins; nil after the last attachment.
     public func claims(
         madeBefore end: WallTime, since oldest: WallTime? = nil, from start: AttachmentID
@@ -70,6 +71,7 @@ extension MessageMachine {
 
     mutating func carryOut(_ command: AttachmentCommand, under rules: MessageRules) -> MessageReply
     {
+        // An attachment belongs to the group that would store a chat with the same id (`route`).
         guard command.attachment.map({ isHere($0.route) }) ?? true else {
             return .refused(.notHere)
         }
@@ -91,7 +93,7 @@ extension MessageMachine {
             guard let owner = attachments.records[id]?.upload.owner else { break }
             guard owner == user else { return .refused(.attachmentMissing) }
             attachments.remove(id, flush: flush)
-            // The write-ahead log may still have the bytes, and only a purge replaces its files.
+            // The write-ahead log may still have the bytes, so record that a purge is needed.
             chats.erasures.recordRemoval(at: time, under: rules)
         }
         return .marked
@@ -154,8 +156,8 @@ extension MessageMachine {
     }
 
     /// Whether the attachment has not expired in the claim's place. If no message there has the
-    /// attachment, that is true unless a purge or the chat's deletion has listed the claim for
-    /// release. False for the places of other groups.
+    /// attachment, that is true unless the claim waits in `expiredFiles` to be released, after a
+    /// purge or the chat's deletion. False for the places of other groups.
     private func isUnexpired(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard !claim.place.isPicture, uses.newest(of: claim.attachment, in: chat) != nil else {

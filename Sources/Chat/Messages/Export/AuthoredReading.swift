@@ -13,7 +13,7 @@ struct AuthoredReading: EntryReading {
     /// One chat that the page reads.
     struct Source: Sendable {
         let history: ChatHistory
-        /// Earlier pages have read the chat up to this entry, which is not its newest.
+        /// Earlier pages have read the chat up to this entry. At least one entry follows it.
         let after: SequenceNumber
         /// The first entry that the user may read now; nil if the user is not a member.
         let readable: SequenceNumber?
@@ -54,6 +54,7 @@ struct AuthoredReading: EntryReading {
                     let storedBytes = entry.encodedBytesEstimate
                     if entry.from == user {
                         entry = try present.show(entry, load)
+                        // The export has reactions only where the user may still read the chat.
                         if source.readable.map({ seq < $0 }) ?? true { entry.removeReactions() }
                         found.append(FoundEntry(chat: chat, entry: entry))
                     }

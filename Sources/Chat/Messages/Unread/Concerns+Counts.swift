@@ -2,12 +2,14 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Counts a member's unread messages: it judges each of the chat's newest messages
-// (`RecentMessages`). Earlier unread messages are known only as a few sums by author
-// (`OlderMessages`), which it adds.
+// Counts a member's unread messages. Each of the chat's newest messages (`RecentMessages`) is
+// checked by itself. Of earlier unread messages the state has only a few counts by author, called
+// sums (`OlderMessages`), which are added to the result.
 //
 // A member can clear a chat up to some entry, which hides those messages from that member alone.
-// `hidden` has that position, and the users whom the member has blocked.
+// `hidden` has that position, and the users whom the member has blocked. The member `hears` an
+// author who is neither blocked nor erased. A message is *present* if the member hears its author,
+// and it is neither cleared nor expired.
 extension Concerns {
     /// The unread counts while they are added up.
     struct Tally: Sendable {
@@ -48,6 +50,7 @@ extension Concerns {
         for thread in member.threads where thread.mayHaveUnread {
             let before = tally.counts.total
             count(thread.position, of: thread.first, into: &tally)
+            // Another unread thread was dropped to make room for this one, and is not counted.
             if thread.hasDisplacedUnread, tally.counts.total > before {
                 tally.counts.hasMore = true
             }
@@ -61,9 +64,9 @@ extension Concerns {
         return tally
     }
 
-    /// The member's unread mentions in the main conversation and all threads, ascending. A mention
-    /// that `recent` no longer has may have expired unnoticed, if a retention was set after it was
-    /// sent.
+    /// The member's unread mentions in the main conversation and all threads, ascending. The list
+    /// may include an expired message that `recent` no longer has, if the retention was set only
+    /// after that message was sent.
     var mentions: [SequenceNumber] {
         let all = member.allMentions
         return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
@@ -115,9 +118,9 @@ extension Concerns {
     ///   be unread.
     private func count(_ all: OlderMessages, beside ignored: [UserID], into tally: inout Tally) {
         guard let older = presentPart(of: all) else { return }
-        // A sum of several authors may contain the flood of a blocked sender who has no separate
-        // sum. It must not count in full, but must not hide unread messages either. So it counts as
-        // one message, and sets `hasMore`.
+        // A sum without an `author` mixes several authors. It may contain many messages of a
+        // blocked sender who has no separate sum. It must not count in full, but must not hide
+        // unread messages either. So it counts as one message, and sets `hasMore`.
         let mayCountHidden =
             older.sums.contains { $0.author == nil }
             && ignored.contains { user in !all.sums.contains { $0.author == user } }

@@ -40,7 +40,8 @@ struct RequestWindow: Sendable {
     private static var halvingsMaximum: Int { 10 }
 
     private let timeoutNanoseconds: Int64
-    /// A request of this age loses its place in the window when a later request is answered.
+    /// A request of this age loses its place in the window when a later request is answered. For
+    /// commands it is zero, because an overtaken command no longer waits in the leader's queue.
     private let overtakenNanoseconds: Int64
     /// How long an answer takes without any queue, because of slow disks and links.
     private var usualNanoseconds: Int64 = 0
@@ -60,8 +61,8 @@ struct RequestWindow: Sendable {
     private var lastChange = Instant(nanoseconds: 0)
     /// Whether one request may pass although the window is full, see `nextProbe`.
     private var mayProbe = false
-    /// How long the slowest of the recent answers took. It falls by an eighth of the time that
-    /// passes, or the window would swing between a long queue and none.
+    /// How long the slowest of the recent answers took. After a slow answer it falls only
+    /// gradually, by 1 ms in each 8 ms, or the window would swing between a long queue and none.
     private(set) var delayNanoseconds: Int64 = 0
     private var measuredAt = Instant(nanoseconds: 0)
 
@@ -180,7 +181,7 @@ struct RequestWindow: Sendable {
     mutating func halve() { halvingsCount = min(halvingsCount + 1, Self.halvingsMaximum) }
 
     /// When a window that gets no answers lets one more request pass. The answer to that request
-    /// frees the places of answers that are lost or held back.
+    /// frees the places of earlier requests whose answers are lost or delayed.
     var nextProbe: Instant? {
         guard taken.count > 0, !mayProbe else { return nil }
         let silence = timeoutNanoseconds / 10 + 2 * max(usualNanoseconds, delayNanoseconds)

@@ -35,7 +35,8 @@ struct RequestQueue: Sendable {
         requests.append(request)
     }
 
-    /// Marks the request `next` as proposed.
+    /// Marks the request `next` as proposed, with this sequence number of the connection. `write`
+    /// is kept so that it can be proposed again to the next leader.
     mutating func nextIsProposed(as sequence: Int32, _ write: CoordinationOperation? = nil) {
         requests[head + proposedCount]?.work = .proposed(sequence: sequence, write)
         proposedCount += 1

@@ -4,7 +4,8 @@
 /// Replicas would diverge if each took these from its own release or configuration file. Only a log
 /// entry changes them, so all replicas of a group switch at the same index.
 public struct MachineRules: Hashable, Sendable {
-    /// One less than the number of the format that has introduced these rules.
+    /// The version of the state machines' behaviour. It is one less than the number of the cluster
+    /// format that has introduced it.
     public var version: UInt32
     /// The revision of the cluster's settings from which the limits come. 0 if they come from a
     /// configuration file.

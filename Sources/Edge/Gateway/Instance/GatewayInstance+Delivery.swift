@@ -32,8 +32,9 @@ extension GatewayInstance {
                 receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
             }
             guard let position = mark.read ?? mark.threadRead else { return }
-            // The session whose mark has moved the read position is being used by a person.
+            // A mark that has moved the read position shows that a person is using its session.
             recordMove(of: mark.user, in: mark.chat, to: position)
+            // When the user later catches up, an older read position must not follow this one.
             gaps.recordMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }
             let threadRead = mark.threads == .likeRead ? read : nil
@@ -81,6 +82,8 @@ extension GatewayInstance {
     }
 
     mutating func push(_ push: ClientSession.Push, to user: UserID) {
+        // The missed entries may have edited or deleted any message, so take all the chat's texts
+        // out of the pushes that clients have not received yet.
         if case .gap(let chat, _) = push {
             withdraw(OutdatedTexts(chat: chat, message: nil), from: user)
         }

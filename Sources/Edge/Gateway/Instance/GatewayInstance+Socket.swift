@@ -171,6 +171,7 @@ extension GatewayInstance {
             let report = GatewayLimit.helloTime.report(settings)
             return closeSocket(connection, .noHello, after: report)
         case .joining(let joining):
+            // The client has sent `hello`, and its `welcome` waits for answers from other nodes.
             if joining.since + settings.announcementTimeout <= now {
                 return welcomeAnyway(connection)
             }

@@ -82,7 +82,7 @@ extension GatewayInstance {
             // Limit the rate, or a client could mail any number of people by registering accounts.
             guard countCodeRequest(on: connection) == nil else { return nil }
             ask(.lookUp(.user(user)), .code(.emailConfirmation))
-        // Each membership group has a list of revocations, which this node must have read.
+        // This node must have read each membership group's list of revocations: see `codes(of:)`.
         case .requireAllLists: return logIns.revoked.hasAllLists ? nil : .listUnread
         case .check(let code, let purpose, let account):
             guard let codes = codes(of: account) else { return .listUnread }
@@ -111,8 +111,8 @@ extension GatewayInstance {
         carryOut(notices.send(message, from: serviceName, at: now))
     }
 
-    /// Nil until this node has read the revocations of the account's membership group, which come
-    /// with the token epoch that a code's signature covers.
+    /// Nil until this node has read the revocations of the account's membership group. They come
+    /// with the group's token epoch, a number that the signature of each token and code covers.
     private func codes(of account: Account) -> MailedCodes? {
         logIns.revoked.epoch(of: account.user).map {
             MailedCodes(of: account, in: $0, by: logIns.tokens, url: homes.urls[node] ?? "")

@@ -148,6 +148,7 @@ package struct BackupSource: Sendable {
 
     /// What a step needs to know of the node.
     struct Facts: Sendable {
+        /// Whether the node is registered as running in the coordination group.
         let isRegistered: Bool
         /// The groups that the node leads.
         let led: [ReplicaGroupID]
@@ -239,7 +240,7 @@ package struct BackupSource: Sendable {
         return .copy(history.copying(part), orElse: object(of: part, in: replicas), for: connection)
     }
 
-    /// Responds with the part's file, for `bucket check`. No backup needs to be open.
+    /// Responds with the part's file, for `clusterctl bucket check`. No backup needs to be open.
     mutating func serve(
         _ part: AttachmentPart, from history: HistoryStore, for connection: ConnectionID
     ) {
@@ -247,8 +248,8 @@ package struct BackupSource: Sendable {
     }
 
     /// The bucket request for a part that the disk lacks; nil unless its group is here and has a
-    /// bucket. It does not require the part to be cold, that is, listed as only in the bucket,
-    /// because the attachment may have been deleted since the capture.
+    /// bucket. The group need not record the part as cold any more, because the attachment may have
+    /// been deleted since the capture.
     private static func object(of part: AttachmentPart, in replicas: ReplicaSet) -> ObjectRequest? {
         for group in replicas.groups {
             let bucket = replicas.withMachine(of: group) { machine -> BucketSummary? in

@@ -30,7 +30,8 @@ package struct GroupChangeRequest: Hashable, Sendable {
         return ChangeReply(status, error.encoded(), to: connection, audit: audit)
     }
 
-    /// Whether `configuration` has the requested change.
+    /// Whether `configuration` has the requested change. False for a transfer of leadership, which
+    /// no configuration shows.
     func isDone(in configuration: RaftConfiguration) -> Bool {
         guard !configuration.isJoint else { return false }
         let votes = configuration.voters.contains { $0.node == change.node }

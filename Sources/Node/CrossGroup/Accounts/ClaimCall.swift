@@ -4,10 +4,10 @@ import MembershipWire
 /// The steps of a call that claims users' MLS key packages, in order to add these users to an
 /// end-to-end encrypted chat.
 ///
-/// With several membership groups, the call first reads the caller's chats, which the other groups
-/// need to decide on the claim. Then each group gets a subrequest for its users. A retry would use
-/// up further packages, so a subrequest is sent again only if its group has split without applying
-/// it.
+/// With several membership groups, the call first reads the caller's chats, from which the other
+/// groups see whether the caller shares a chat with a user. Then each group gets a subrequest for
+/// its users. A retry would use up further packages, so a subrequest is sent again only if its
+/// group has split without applying it.
 struct ClaimCall: Sendable {
     /// The claim, reduced to the users whose group has not answered yet.
     private var claim: KeyPackageClaim

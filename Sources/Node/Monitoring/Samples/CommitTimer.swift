@@ -15,7 +15,10 @@ public struct CommitTimer: Sendable {
         batches[group] = (last, now)
     }
 
-    /// - Parameter applied: what the leader has applied; nil if the replica no longer leads.
+    /// Records the batch's duration if the leader has applied the whole batch by now.
+    ///
+    /// - Parameter applied: what the leader has applied. Nil if the replica no longer leads, which
+    ///   discards the measurement.
     public mutating func end(_ group: ReplicaGroupID, applied: LogIndex?, at now: Instant) {
         guard let (last, since) = batches[group] else { return }
         if let applied {

@@ -64,8 +64,8 @@ public struct OverloadControl {
     /// One queue for each `ClientKind`, ordered by the start of the wait.
     private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
     private var overdueBudget = TimeBudget()
-    /// When overdue clients have used up their share of the time, they are not read first again
-    /// before this instant.
+    /// When overdue clients have used up their share of the time, `nextOverdue` returns none before
+    /// this instant.
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)

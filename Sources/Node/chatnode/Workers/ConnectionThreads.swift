@@ -2,8 +2,8 @@ import SystemIO
 
 /// The threads to which the node's thread hands the expensive work on clients' connections.
 ///
-/// A handshake takes as long as a hundred writes, and anybody can ask for one. So handshakes have
-/// threads of their own, and no write waits behind them.
+/// A TLS handshake takes as long as a hundred writes to sockets, and anybody can ask for one. So
+/// handshakes have threads of their own, and no write waits behind them.
 struct ConnectionThreads {
     struct Options: Sendable {
         /// The valid values of `count`.
@@ -11,8 +11,8 @@ struct ConnectionThreads {
 
         /// The number of threads that write, and also of those for handshakes.
         var count: Int
-        /// The fewest writes that are worth a hand-over. It costs two wake-ups and an iteration of
-        /// the event loop, which is about as much as five writes.
+        /// The fewest writes that are worth handing over to a thread. A hand-over costs two
+        /// wake-ups and an iteration of the event loop, which is about as much as five writes.
         var writesMinimum = 32
 
         init(for share: MachineShare) {

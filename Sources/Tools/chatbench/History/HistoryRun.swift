@@ -8,12 +8,13 @@ struct HistoryRun: ~Copyable {
     /// The bytes of an encoded entry besides its text.
     private static let entryOverheadBytes = 24
     /// How many pages of messages are read between two evictions of the history files from the
-    /// kernel's cache. They are too few to warm that cache.
+    /// kernel's cache. So few reads do not warm that cache.
     private static let roundPagesCount = 1_000
 
     /// The nodes, which this process starts itself.
     let own: OwnNodes
-    /// Prints each figure beside its target.
+    /// Prints each figure beside its target. A target's `isMet` is nil if the figure cannot decide
+    /// it. For example, a client's latency cannot show that a target inside the node was missed.
     let table: HistoryTable
     /// The clients that send the messages. Their `ledger` records each message.
     var load: LoadRun
