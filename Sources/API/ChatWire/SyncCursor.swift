@@ -1,7 +1,8 @@
 public import Base
 
-/// Which changes a device knows: a log index for each message group, and a position in the changes
-/// of the user's chat list. A missing group counts as 0, so an empty cursor means a full sync.
+/// Which changes a device knows: a log index for each message group (`groups`), and the number of
+/// changes of the user's chat list (`stream`). A missing group counts as 0, so an empty cursor
+/// means a full sync.
 ///
 /// For clients it is an opaque base64url text, which they return unchanged. The encoding has two
 /// versions. Version 2 adds the timeline of each index, and is used if any timeline is known. It
@@ -21,8 +22,8 @@ public struct SyncCursor: Hashable, Sendable {
     }
 
     /// The progress of a sync whose chat list takes several pages. Until the last page, the
-    /// cursor's own `groups` and `stream` keep their values from before the sync. Those here become
-    /// the cursor's values when the sync is complete.
+    /// cursor's own `groups` and `stream` keep their values from before the sync. The fields of the
+    /// same names here replace them when the sync is complete.
     public struct Unfinished: Hashable, Sendable {
         public var groups: [GroupPosition]
         public var stream: UInt64

@@ -1,10 +1,11 @@
 internal import Base
 
 /// Maps the index of a user or chat in the state's array, its "place", to its id and back. Ids
-/// count from 1, and jump ahead after each restore or recovery, so that no lost id is given again.
+/// count from 1, and jump ahead after each restore or recovery, so that the id of a lost user or
+/// chat is never assigned again.
 ///
-/// If there are several membership groups, each gives only ids that hash to its own partitions. So
-/// no two groups give the same id.
+/// If there are several membership groups, each assigns only ids that hash to its own partitions.
+/// So no two groups assign the same id.
 struct Numbering: Sendable {
     private struct Jump: Sendable {
         let place: Int
@@ -27,7 +28,7 @@ struct Numbering: Sendable {
 
     init() {}
 
-    /// For a successor in a split, whose parent has given the ids below `next`.
+    /// For a successor in a split, whose parent has assigned the ids below `next`.
     init(in partitions: PartitionRange, from next: UInt64) {
         table = Table(partitions: partitions, next: Self.firstID(from: next, in: partitions))
     }
@@ -97,6 +98,7 @@ extension Numbering: ByteCodable {
         for _ in 0..<(try reader.read(UInt32.self)) {
             let jump = Jump(place: Int(try reader.read(UInt32.self)), id: try reader.read())
             let isAscending = jump.place > jumps.last?.place ?? -1 && jump.id > id(at: jump.place)
+            // The bound keeps later additions to the id from overflowing.
             try reader.expect(isAscending && jump.id < 1 << 62, "a jump to id \(jump.id)")
             jumps.append(jump)
         }

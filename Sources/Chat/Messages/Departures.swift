@@ -3,8 +3,8 @@ internal import Base
 /// Which chats of this group users have left, so that devices that were offline can be told.
 ///
 /// Snapshots do not contain it. Loading a snapshot rebuilds it from each chat's former members, and
-/// gives each departure the log index of the chat's newest entry. So a device may be told of a
-/// departure twice, but never misses one.
+/// gives each departure the log index of the chat's newest entry. That index may be too high, which
+/// at worst tells a device of a departure twice.
 struct Departures: Sendable {
     private struct Departure: Sendable {
         let chat: ChatID

@@ -19,8 +19,8 @@ struct LogHistory {
     private(set) var affected = SortedMap<ReplicaGroupID, ReplayedGroup>()
     /// Empty if the log is intact.
     private(set) var damage: [LogDamage]
-    /// The last batches, which may have been only in the kernel's cache. Recovery writes them again
-    /// into a new segment.
+    /// The last batches, which may never have been synced, and so may be only in the kernel's
+    /// cache. Recovery writes them again into a new segment.
     private(set) var tail: [Batch] = []
     private var ledgersBeforeTail: SortedMap<ReplicaGroupID, GroupLedger>?
     private var replay: Replay
@@ -31,6 +31,8 @@ struct LogHistory {
         replay = Replay(settings: reader.settings)
         let durable = reader.newest.durableFrame
         for piece in reader.pieces {
+            // A header has each group's state at the start of its segment. A hole's `number` is the
+            // index of its cause in `damage`.
             switch piece {
             case .header(let header): replay.meet(header.groups)
             case .hole(let number): replay.meet(hole: number)

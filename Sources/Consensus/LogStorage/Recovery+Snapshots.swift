@@ -17,6 +17,7 @@ extension Recovery {
         random: inout SeededRandom
     ) -> RecoveredGroup {
         let term = max(groups[group]?.term ?? .zero, groups[group]?.snapshot?.term ?? .zero)
+        // The replica id 0 means none.
         let fresh = RecoveredGroup(replica: ReplicaID(max(1, random.next())), term: term)
         log.append(.replicaCreated(group, fresh.replica))
         log.append(.hardState(group, term: term, vote: nil))

@@ -12,7 +12,8 @@ public struct GroupClock: Hashable, Sendable {
     /// Log time that is further ahead of the voters' clocks than this is corrected.
     private static let aheadMillisecondsMaximum: Int64 = 60_000
 
-    /// The time that the leader may put into the log.
+    /// The time that the leader may put into the log: its own clock, corrected if that is far from
+    /// the median of the known clocks.
     public var time: WallTime
     /// The clocks of a majority show this time or an earlier one; nil if too few are known.
     public var majority: WallTime?

@@ -8,8 +8,8 @@ import MessageWire
 /// the position. When entries are done, it sends the group a command that advances the position,
 /// called a *move*.
 ///
-/// A chat that was found belongs to the reader until it is finished or released. Only then can it
-/// be found again, with its later entries.
+/// While the reader works on a chat, queries skip that chat. It can be found again once the
+/// position has moved past its finished entries, or the reader has given it up with `release`.
 struct HookBacklog: Sendable {
     /// The most bytes of `postponed` in one move, so that they fit into a command together with the
     /// finished entries.
@@ -18,7 +18,8 @@ struct HookBacklog: Sendable {
     /// The name under which the group stores the position.
     let name: Bytes
     let group: ReplicaGroupID
-    /// The least time between two queries, and between two moves, so that each covers many chats.
+    /// The least time between two queries, and between two moves, so that one request handles many
+    /// chats.
     private let interval: Duration
     /// Whether a query has succeeded yet. The first success is logged.
     private var hasStarted = false
@@ -28,7 +29,7 @@ struct HookBacklog: Sendable {
     private var asksAt: Instant? = Instant(nanoseconds: 0)
     /// When the next move may be sent; nil while one is under way.
     private var movesAt: Instant? = Instant(nanoseconds: 0)
-    /// The next query begins after this chat.
+    /// The next query begins after this chat and wraps around, so that every chat gets its turn.
     private var lastChat = ChatID(0)
     /// The chats that the reader is working on. Sorted, because each query lists them to skip them.
     private var taken = SortedMap<ChatID, Bool>()
@@ -36,9 +37,9 @@ struct HookBacklog: Sendable {
     private var finished: [ChatSpan] = []
     /// The entries of the move that is under way.
     private var moving: [ChatSpan] = []
-    /// Records of members whose notification is postponed, which the next move stores for a new
-    /// leader. Losing a record causes at most a duplicate notification, so they are sent only once,
-    /// and only as many as fit.
+    /// Records of the members whose push notification is postponed. The next move stores them in
+    /// the group, for a new leader. Losing a record causes at most a duplicate notification, so
+    /// they are sent only once, and only as many as fit.
     private var postponed: [Postponement] = []
     private var postponedBytes = 0
     /// Whether the group has no position for this reader yet. The first move creates it.

@@ -59,7 +59,7 @@ public struct RosterNode: AdminShape {
     public var isAlive = false
     /// How many arcs of the ring it owns.
     public var arcs: UInt16 = 0
-    /// The groups in which it votes or shall vote, ascending.
+    /// The groups in which it votes or is assigned to vote, ascending.
     public var replicas: [ReplicaGroupID] = []
     /// The groups that it leads, ascending.
     public var leads: [ReplicaGroupID] = []
@@ -124,7 +124,8 @@ public struct RosterNode: AdminShape {
 public struct RosterGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
-    /// The voters that its leader has published in the tables. Empty until it has had a leader.
+    /// Its current voters, as its leader last wrote them into the tables. Empty until it has had a
+    /// leader.
     public var voters: [NodeID] = []
     /// The voters that the controller has assigned to it.
     public var assigned: [NodeID] = []

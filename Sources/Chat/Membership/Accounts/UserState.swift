@@ -4,7 +4,8 @@ internal import MembershipWire
 /// One account with its devices, its chat list and everything else that belongs to one user.
 @dynamicMemberLookup
 struct UserState: Sendable {
-    /// The answer to a creation with an `Idempotency-Key`.
+    /// The answer to a request that has created a group chat with an `Idempotency-Key`. A retry
+    /// with the same key gets this answer again.
     struct Creation: Sendable {
         let key: Bytes
         let time: WallTime
@@ -13,7 +14,7 @@ struct UserState: Sendable {
         let isNew: Bool
     }
 
-    /// When tokens of the user were revoked last.
+    /// The latest revocation of the user's tokens.
     struct Revoked: Hashable, Sendable {
         let index: LogIndex
         /// The value of `MembershipMachine.accountsAge`, the clock by which revocations expire, at
@@ -65,7 +66,8 @@ struct UserState: Sendable {
         @inline(__always) _modify { yield &extras[0][keyPath: part] }
     }
 
-    /// Removes everything but the name and the direct chats. The devices are gone already.
+    /// Marks the account as deleted, and clears its personal data. The name and the direct chats
+    /// stay. The caller has removed the devices already.
     mutating func erase() {
         isDeleted = true
         displayName = ""
@@ -98,6 +100,7 @@ struct UserState: Sendable {
         position &+= 1
     }
 
+    /// Whether the chat is in the user's chat list.
     func isListed(_ chat: ChatID) -> Bool {
         let index = chats.lowerBound(of: chat)
         return index < chats.count && chats[index] == chat
@@ -123,8 +126,9 @@ struct UserState: Sendable {
     }
 
     /// Whether operations on all of the user's chats leave this chat out. Exempt chats, those with
-    /// deleted accounts, can make the list longer than the limit. Commands and answers would then
-    /// grow too large, so these chats are skipped.
+    /// deleted accounts, can make the list longer than the most chats that a user may have.
+    /// Commands and answers would then grow too large, so the exempt chats of such a list are
+    /// skipped.
     func skips(_ chat: ChatID) -> Bool {
         chats.count > MembershipBounds.chatsMaximum && isExempt(chat)
     }
@@ -230,9 +234,10 @@ extension UserState {
         if let keyPackages { extras[0].keyPackages = keyPackages }
     }
 
-    /// Writes what only a group with some of the partitions stores. A group with all partitions
-    /// derives the chat list from its chats, and does not need the rest. `pushTicket` is the log
-    /// index at which a push token was registered.
+    /// Writes the fields that are needed only if there are several membership groups. A single
+    /// group has all chats, and derives the chat list from them. It needs neither
+    /// `directsElsewhere` nor `pushTicket`, the log index at which a device's push token was
+    /// registered.
     func encodeCopies(into writer: inout ByteWriter) {
         writer.write(chats, directsElsewhere)
         for place in devices.all.indices {

@@ -1,11 +1,14 @@
 public import Base
 
-/// A list that has a limit, and whose items can refer to accounts that were deleted since.
+/// Names a list that has a limit, and whose items refer to accounts. Deleting an account leaves
+/// such items behind. So when a list is full, the cluster looks for deleted accounts in it, and
+/// stops counting them towards the limit.
 public enum LimitedList: Hashable, Sendable {
     /// The user's chats, including chat requests.
     case chats(of: UserID)
     case blocks(by: UserID)
     case bans(in: ChatID)
+    /// The users who may not write in the chat for a time.
     case silences(in: ChatID)
 
     /// The most accounts in one answer or command about a list. It is above the limit of every

@@ -21,7 +21,7 @@ extension ChatState {
         else { return .invalidField("text") }
         let admitsDevices = !ciphertext.welcomes.isEmpty || ciphertext.groupInfo != nil
         let count = rare.commits.count
-        // Only an MLS commit has an `epoch`. The `else` branch handles messages, edits and
+        // Only an MLS commit has an `epoch`. The `else` branch handles messages, edits and MLS
         // proposals.
         guard let epoch = ciphertext.epoch else {
             guard !admitsDevices else { return .invalidField("welcomes") }
@@ -48,6 +48,7 @@ extension ChatState {
     /// Records the newest entry in `Commits`, if it is an MLS commit.
     mutating func recordCommit(in post: Post, under rules: MessageRules) {
         guard let commit = post.extras?.ciphertext, commit.epoch != nil else { return }
+        // Before format 4, the rules do not record who has sent an MLS commit.
         var knowsSenders = rules.has(.commitSenders)
         if isPlanted(.junkDisplacesWelcomes) { knowsSenders = false }
         rare.commits.add(

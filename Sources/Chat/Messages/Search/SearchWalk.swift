@@ -2,9 +2,9 @@ internal import Base
 internal import MessageWire
 
 /// Walks backwards through the candidates of a search in one chat. A candidate is an entry that may
-/// match. History files store entries in chunks of some 2 KiB, and search indexes name whole
-/// chunks. `load` reads from the history files. For an entry that cannot be read, its
-/// `FlushedPlace` is thrown.
+/// match. History files store entries in chunks of some 2 KiB, and read them in blocks of several
+/// chunks. A search index only says which chunks may have a word. `load` reads from the history
+/// files. If an entry cannot be read, its location, a `FlushedPlace`, is thrown.
 struct SearchWalk {
     private let candidates: SearchCandidates
     /// A quick test that rules out most texts.
@@ -12,8 +12,8 @@ struct SearchWalk {
     private var cursor: EntryCursor
     /// The results of `probe` for the chunk that was loaded last.
     private var probed = ProbedChunk()
-    /// Applies edits and deletions to a message. Nil until a message may have some, so that other
-    /// walks stay small.
+    /// Applies edits and deletions to a message. It is created only when the walk meets a message
+    /// that may have any, so that other walks need less memory.
     private var present: Boxed<PresentEntries>?
 
     init(through history: ChatHistory, _ candidates: SearchCandidates, _ probe: WordProbe) {
@@ -22,7 +22,7 @@ struct SearchWalk {
 
     /// The starting point for a chat whose newest candidate is `newest`. For a flushed candidate it
     /// returns the end of the flushed entries instead. That needs no block from a file, and the
-    /// page may be full before this chat is reached.
+    /// page of results may be full before this chat is reached.
     mutating func start(at newest: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace
     {
@@ -53,7 +53,7 @@ struct SearchWalk {
     }
 
     /// The next entry to look at. It stops at the start of a chunk even if no entry of the chunk
-    /// can match, so that a page can end there.
+    /// can match, so that a page of results can end there.
     ///
     /// - Parameter bytes: rises by the size of the flushed entries that are passed over.
     mutating func next(

@@ -8,8 +8,9 @@ internal import MessageWire
 // A member follows a thread after writing its first message or a reply, after a reply has mentioned
 // the member by name, and always in a direct chat. A member can also choose to follow or unfollow.
 // Only the state machine decides this, so a device with outdated knowledge cannot undo a choice.
-// Following counts from the reply or the call that began it. Since format 5, the first reply also
-// makes the users follow whom the first message mentions by name.
+// Following applies from the reply or the call that began it, and not to earlier replies. Since
+// format 5, users whom the first message mentions by name also follow the thread, from its first
+// reply on.
 //
 // A member's "thread position" (`MemberThread`) says how far the member has read a thread, and
 // whether the member follows it. Its `choice` is nil unless the member has followed or unfollowed
@@ -36,6 +37,7 @@ extension ChatState {
             let (known, isOwn) = (members[member].thread(thread.first), user == reply.author)
             let choice = isOwn ? nil : known.flatMap { members[member].threads[$0].choice }
             let follows = choice ?? (isOwn || hasWritten || kind == .direct)
+            // For the first reply, `named` has the users whom the first message mentions by name.
             let isNamed = !follows && choice == nil && thread.named?.users.contains(user) == true
             guard follows || isNamed || members[member].attends(to: reply) else { continue }
             let index = members[member].openThread(
@@ -74,6 +76,7 @@ extension ChatState {
     }
 
     /// Begins or ends following at a member's call. Ending it also marks the thread as read.
+    /// `findings` is what the leader has read about the thread in history files.
     mutating func choose(
         _ following: Following, at index: LogIndex, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -133,7 +136,8 @@ extension ChatState {
                     chat: chat, thread: first, isAfterReading: isAfterReading, members: states)))
     }
 
-    /// The members who have a position in the thread that lies before `seq`.
+    /// The members who have a position in the thread that begins at `first`, and have not read that
+    /// thread as far as `seq`.
     func members(in first: SequenceNumber, before seq: SequenceNumber) -> [Int] {
         members.indices.filter {
             members[$0].thread(first) != nil && members[$0].read(in: first) < seq

@@ -1,7 +1,9 @@
 import ClientCore
 
 // The offline store in `ClientOptions.folder`. These functions read the list of chats and their
-// newest messages from its copy in memory, `cache`, and write that copy to the files.
+// newest messages from its copy in memory, `cache`, and write that copy to the files. `cache.sweep`
+// removes the messages that have expired or that the user has cleared, and `scheduleUpdate` fetches
+// from the cluster what `cache` lacks.
 extension RookeryClient {
     /// Changes within this time share one write.
     private static let saveDelayMilliseconds: Int64 = 1_000
@@ -37,6 +39,7 @@ extension RookeryClient {
     func store(_ report: ChatClientReport) {
         guard let folder else { return }
         if case .welcomed = report {
+            // Store the cluster's clock offset, so that messages also expire on time offline.
             let clock = StoredClock(offsetMilliseconds: instance.clockOffsetMilliseconds)
             folder.reporting { try folder.write(clock) }
         } else if !cache.receive(report) {

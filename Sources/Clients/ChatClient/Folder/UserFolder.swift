@@ -11,7 +11,9 @@
 ///
 ///     version (1 byte) | user (8) | content | CRC-32C of all before (4)
 struct UserFolder {
-    /// The extension of a file's name. Files with other names are left alone.
+    /// What a file holds: an unsent message, a chat's newest messages, the list of chats, or the
+    /// offset of the cluster's clock. It is the extension of the file's name. Files with other
+    /// names are left alone.
     enum Kind: String {
         case unsent, history, list, clock
     }

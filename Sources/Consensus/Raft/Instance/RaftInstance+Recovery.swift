@@ -15,7 +15,8 @@ import Settings
 extension RaftInstance {
     public var era: Era { term.era }
 
-    /// True if another replica has recovered the group, which now goes on without this one.
+    /// True if another replica has recovered the group, which now goes on without this one. Never
+    /// true of a replica that has no configuration yet (`isPassive`).
     public var isSuperseded: Bool { !isPassive && newestEra > era }
 
     /// Goes on as the only voter. Every entry in the log is committed, whether it was before or
@@ -77,8 +78,9 @@ extension RaftInstance {
 
     /// Handles a message from a replica of another era, that is, from before or after a recovery.
     /// Returns true if that is all there is to do, and false if the caller must handle the message
-    /// as usual. The result can be false even for another era: a replica without a configuration
-    /// can join a later era, and announcements and bootstrap probes of an earlier era stay valid.
+    /// as usual. The result can be false even for another era. A replica without a configuration
+    /// (`isPassive`) can join a later era. And announcements and bootstrap probes, with which nodes
+    /// learn each other's replica ids, stay valid from an earlier era.
     mutating func receiveFromOtherEra(
         _ message: RaftMessage, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]

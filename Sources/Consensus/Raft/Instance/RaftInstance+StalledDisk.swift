@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-// A leader whose disk has stalled steps down, so that a voter with a faster disk can take over.
+// A leader whose disk has stalled first stops its heartbeats, so that a voter with a faster disk
+// can take over. After `diskStallTimeout` it steps down. `barrier` tracks its incomplete writes.
 extension RaftInstance {
     /// Whether the oldest incomplete write has waited longer than `LeaderDurations.diskStall`.
     private func isDiskStalled(at now: Instant) -> Bool {

@@ -5,8 +5,8 @@ import Settings
 // date, and sends it `timeoutNow`. The target then campaigns without waiting for its election
 // timeout.
 extension RaftInstance {
-    /// Brings the node's voter up to date and tells it to campaign.
-    /// Refuses proposals until the voter leads, or for `transferTimeout`.
+    /// Brings the voter on `node` up to date and tells it to campaign. This leader refuses
+    /// proposals until that voter leads, or for `transferTimeout`.
     public mutating func transferLeadership(
         to node: NodeID, at now: Instant, into directives: inout [RaftDirective]
     ) -> TransferOutcome {

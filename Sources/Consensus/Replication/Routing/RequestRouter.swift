@@ -8,9 +8,9 @@ import Settings
 /// - Each submitted request gets exactly one `.finished`, within `requestTimeout`.
 /// - A request that a leader refused goes to the next leader. A request with an unknown result is
 ///   retried only if that is harmless.
-/// - Users' commands to one group are never reordered, whatever leaders come and go. That also
-///   holds for the commands about one partition when a split ends its group. It holds likewise
-///   among users' queries, and among the node's own requests.
+/// - Users' commands to one group are never reordered, whatever leaders come and go. The commands
+///   about one partition also keep their order when a split ends their group. Users' queries keep
+///   their order among themselves too, and so do the node's own requests.
 /// - A leader gets users' requests only as fast as it answers. The excess ends as `overloaded`.
 public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// What the router wants done, in array order.
@@ -19,8 +19,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case send(RoutedRequest, to: NodeID)
         /// Tell another node what became of its request.
         case reply(RequestResult, to: Requester, in: ReplicaGroupID)
-        /// The only result of a request that was submitted here. Never `.lost`: the router sends
-        /// such a request again.
+        /// The only result of a request that was submitted here. Never `.lost`, which means that
+        /// another leader's entry has replaced the command in the log: the router then sends it
+        /// again.
         case finished(Purpose, RequestResult, of: SubmittedRequest)
         /// The group has ended and has answered all requests. New ones may go to the successors.
         case handedOver(ReplicaGroupID, to: [GroupShare])
@@ -202,6 +203,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             route.sendQueued(environment, at: now, into: &out)
             return nil
         }
+        // A group without a route counts as one that has ended and has no known successors.
         guard let result = refusal ?? .ended(successors: []) else { return }
         if case .ended(let successors) = result, let partition = waiting.partition,
             let next = successors.first(where: { $0.partitions.contains(partition) })?.group
@@ -216,6 +218,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             .finished(waiting.purpose, isUncertain ? .unknown : result, of: submitted))
     }
 
+    /// Passes the waiting requests of a group that has ended on to its successors.
     private mutating func handOver(_ group: ReplicaGroupID, at now: Instant) {
         guard let successors = routes[group]?.successors else { return }
         for successor in successors where routes[successor.group] == nil {
@@ -298,7 +301,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         }
     }
 
-    /// Changes a route in place, because a copy would copy all its requests.
+    /// Changes a route in place, because a copy would copy all its requests. Then updates the
+    /// route's entry in `deadlines`, and hands its requests over to the successors if that is due.
+    /// Returns nil if the group has no route.
     @discardableResult
     private mutating func withRoute<Result>(
         of group: ReplicaGroupID, at now: Instant,
@@ -308,16 +313,16 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         let environment = environment
         var directives: [Directive] = []
         swap(&directives, &self.directives)
-        var (isDue, deadline, listed) = (false, Instant?.none, Instant?.none)
+        var (isDue, deadline, oldDeadline) = (false, Instant?.none, Instant?.none)
         let result = routes.update(group) { route in
             defer {
                 (isDue, deadline) = (route.isDueForHandOver, route.nextDeadline())
-                listed = exchange(&route.listedDeadline, with: deadline)
+                oldDeadline = exchange(&route.listedDeadline, with: deadline)
             }
             return body(&route, environment, &directives)
         }
         swap(&directives, &self.directives)
-        if deadline != listed { deadlines[group] = deadline }
+        if deadline != oldDeadline { deadlines[group] = deadline }
         if isDue { handOver(group, at: now) }
         return result
     }

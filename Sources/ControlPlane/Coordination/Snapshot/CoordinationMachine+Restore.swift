@@ -1,8 +1,8 @@
 public import Base
 internal import ZooKeeperWire
 
-// Snapshots omit what follows from the rest: full paths, links, numbers of children, and the
-// ephemeral znodes of each session. A `slot` is a znode's index in `tree`.
+// Snapshots omit what follows from the rest: full paths, the links between znodes, numbers of
+// children, and the ephemeral znodes of each session. A `slot` is a znode's index in `tree`.
 extension CoordinationMachine {
     public init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
         self.init(group: group, tree: .empty)
@@ -57,8 +57,8 @@ extension CoordinationMachine {
         }
     }
 
-    /// Znodes get their slots in the order in which they were written, so the position of a parent
-    /// is its slot.
+    /// Znodes get their slots in the order in which they were written, so `parent`, the parent's
+    /// position in the snapshot, is also its slot. Returns the new znode's slot.
     private mutating func restoreNode(
         from reader: inout ByteReader, under parent: UInt32, after previous: UInt32
     ) throws(DecodeFailure) -> UInt32 {
@@ -86,8 +86,8 @@ extension CoordinationMachine {
         return slot
     }
 
-    /// Lists the ephemeral znodes that an ended session has yet to lose, in descending order of
-    /// path.
+    /// Rebuilds an ended session's list of the ephemeral znodes that are still to be deleted, in
+    /// descending order of path.
     private mutating func restoreRemaining(of id: CoordinationSessionID) {
         guard var state = sessions[id] else { return }
         var slots = state.ephemerals.slots

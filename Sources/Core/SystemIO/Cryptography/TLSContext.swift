@@ -79,6 +79,7 @@ public struct TLSIdentity: @unchecked Sendable {
     public init(_ library: OpenSSL, certificate: String, key: String) throws(TLSFailure) {
         context = try TLSContext(library)
         try context.expect(library.setCiphers(context.object, Self.ciphers), "TLS")
+        // Lets clients resume their TLS sessions with tickets.
         guard try TicketCalls.loaded.get().install(in: context.object) else {
             throw library.takeFailure()
         }

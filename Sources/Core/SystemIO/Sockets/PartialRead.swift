@@ -1,7 +1,7 @@
 public import Base
 import Glibc
 
-/// A file that is read without its unreadable blocks. Damaged disks often fail for single blocks.
+/// The readable blocks of a file. Damaged disks often fail for single blocks.
 public struct PartialRead: Sendable {
     /// The content, with zeros in place of unreadable blocks.
     public let bytes: Bytes
@@ -36,6 +36,7 @@ public struct PartialRead: Sendable {
                 if offset % Self.pieceBytes == 0 { size = Self.pieceBytes }
             case .failure(let failure):
                 guard Self.isOfDisk(failure.code) else { throw failure }
+                // Read the failed piece again block by block, to lose only its bad blocks.
                 guard size == Self.blockBytes else {
                     size = Self.blockBytes
                     continue
@@ -77,7 +78,7 @@ public struct PartialRead: Sendable {
 }
 
 extension Folder {
-    /// Reads a file without its unreadable blocks.
+    /// Reads a file, and puts zeros in place of its unreadable blocks.
     ///
     /// - Throws: errors that do not come from the disk.
     public func readPartially(of name: String) throws(SystemCallFailure) -> PartialRead {

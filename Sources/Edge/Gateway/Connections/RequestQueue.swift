@@ -43,13 +43,14 @@ struct RequestQueue: Sendable {
 
     /// The most bytes of waiting requests. The same limit applies to those in progress.
     static let bytesMaximum = 4 << 20
-    /// The assumed size of the answer to a query: a page of 512 KiB, plus escapes.
+    /// The assumed size of the answer to a query: a page of 512 KiB, plus JSON's escapes.
     private static let answerBytes = 640 << 10
 
     var hasWaiting: Bool { front < waiting.count }
 
-    /// Whether the next request waits for the socket and not for an answer. It is `mutating` only
-    /// so that Swift does not copy the queue.
+    /// Whether the next request waits although none is in progress, because the client has not read
+    /// earlier answers from its socket. It is `mutating` only so that Swift does not copy the
+    /// queue.
     mutating func checkHeldBack() -> Bool { hasWaiting && outstanding == 0 }
 
     /// The same as `hasWaiting`, but `mutating`, so that Swift does not copy the queue.
@@ -97,6 +98,7 @@ struct RequestQueue: Sendable {
             waiting.removeAll(keepingCapacity: true)
             front = 0
         } else if front >= 64, front * 2 >= waiting.count {
+            // Removing from the front moves all other elements, so it is done seldom.
             waiting.removeFirst(front)
             front = 0
         }

@@ -32,10 +32,11 @@ extension GatewayInstance {
             if let resolving = try OperationFactory.resolving(type, for: request) {
                 return start(resolving, for: context)
             }
+            // The answer names the fields of the body that have no effect.
             let ignored = type.ignoredFields(in: &request)
             if !ignored.isEmpty { context.ignored = ignored }
             let operation = try operations.operation(type, for: request)
-            // A message or a read mark shows that a person is using the device.
+            // A message or a read mark is a sign that a person is using the device.
             try recordSign(in: type, request)
             return start(operation, for: context)?.ignoring(context.ignored ?? [])
         } catch {
@@ -228,6 +229,7 @@ extension GatewayInstance {
         for context: RequestContext
     ) {
         var operation = operation
+        // If the worker has failed, the client is told that the node is overloaded.
         let step =
             OperationWorkResult(result).flatMap { operation.next($0) }
             ?? .end(.refused(ErrorReport(GatewayFailure.overloaded)))
@@ -237,7 +239,7 @@ extension GatewayInstance {
     /// Answers a request, then continues with those that waited for it.
     mutating func finish(_ context: RequestContext, _ result: OperationResult) {
         // The refusal of a call that revokes tokens waits until all nodes know of earlier
-        // revocations.
+        // revocations, because the call may be a retry whose first attempt has revoked them.
         if context.revokes != nil, case .refused(let report) = result,
             holdBack(report, for: context)
         {

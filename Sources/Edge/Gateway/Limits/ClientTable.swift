@@ -3,7 +3,7 @@ import ChatWire
 import ClientOperations
 import Settings
 
-/// Where the clients are, and the limits that their connections share: those of a network, of a
+/// The clients' addresses, and the limits that their connections share: those of a network, of a
 /// user and of the whole node. A *network* is an IPv4 address, or the first half of an IPv6
 /// address.
 struct ClientTable: Sendable {
@@ -12,9 +12,10 @@ struct ClientTable: Sendable {
     /// This many connections without a token may exceed `anonymousBytesMaximum` at the same time.
     /// Their requests are read to the end, so that they get the exact error.
     private static let largeAnonymousMaximum = 8
-    /// The most tasks for identity providers (issuers) at a time. Fewer than this can wait for the
-    /// providers' servers, so a provider that hangs leaves room for signature checks with cached
-    /// keys.
+    /// The most log-ins through identity providers (issuers) that wait for a worker thread at a
+    /// time, to check a token's signature or to exchange an authorization code. The workers let
+    /// fewer tasks than this wait for the providers' servers. So a provider that hangs leaves room
+    /// for signature checks with cached keys.
     private static let signatureChecksMaximum = 2_048
     /// The rate of authorization codes from one network. Each code makes the node send a request to
     /// the provider, under this cluster's client id.
@@ -50,7 +51,8 @@ struct ClientTable: Sendable {
         set { addresses[connection] = newValue }
     }
 
-    /// Counts a connection, unless its network has too many. A proxy's address has no limit.
+    /// Counts a connection, unless its network has too many. Behind proxies there is no limit,
+    /// because all connections come from the proxies' addresses.
     mutating func admit(_ connection: ConnectionID, _ settings: GatewaySettings) -> Bool {
         let maximum = settings.connectionsPerAddressMaximum
         guard maximum > 0, settings.proxiesCount == 0, let client = addresses[connection] else {
@@ -120,8 +122,9 @@ struct ClientTable: Sendable {
 
     // MARK: - Rates
 
-    /// Counts a request against its network's rate. The verdict is never `exhausted`, because that
-    /// would close one client's connection for the requests of other clients.
+    /// Counts a request against its network's rate. The verdict is never `exhausted`, which follows
+    /// many refusals in a row and closes the connection. One client would otherwise be punished for
+    /// the requests of others.
     mutating func pass(_ network: String, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
         pass(network, as: .address, perSecond: perSecond, at: now)
     }
@@ -130,6 +133,7 @@ struct ClientTable: Sendable {
         pass("\(user)", as: .user, perSecond: perSecond, at: now)
     }
 
+    /// Counts a user's call that sends a signal: an app's own data for a chat's connected members.
     mutating func passSignal(of user: UserID, at now: Instant) -> RateLimit.Verdict {
         let key = key("signals of \(user)")
         return count(key, against: .ofSignals(.signalCalls), at: now)

@@ -9,9 +9,10 @@ import Replication
 ///
 /// Each group has a preferred leader, which asks the current leader for the leadership. A node that
 /// stops transfers its leaderships. A node that is drained or slow, whose clock is off, or whose
-/// disk is low or hangs, offers its leaderships, and keeps those that no healthy voter asks for. No
-/// node both offers and asks, so a leadership stays where it is if no voter can do better. After
-/// each transfer, the group gets a pause before the next.
+/// disk is low or hangs, offers its leaderships, and keeps those that no healthy voter asks for. A
+/// node in such a state never asks for a leadership, so a leadership stays where it is if no voter
+/// can do better. After each transfer, the group gets a pause before the next. Each decision reads
+/// a `GroupFacts`, which is what this node knows about the group and about itself.
 package struct LeaderBalancer: Sendable {
     /// The least time between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
@@ -20,7 +21,7 @@ package struct LeaderBalancer: Sendable {
     private static let firstTransferDelay: Duration = .seconds(1)
     /// How long the preferred leader leaves a group to the node that an operator chose.
     private static let orderedLeaderInterval: Duration = .seconds(600)
-    /// A leader that is deposed within this time has probably caused that itself.
+    /// If a leader is deposed within this time, the cause is probably on its own node.
     private static let shortTenure: Duration = .seconds(30)
     /// Limits the doubling of the pause in `becameFollower`.
     private static let shortTenuresMaximum = 7
@@ -45,7 +46,8 @@ package struct LeaderBalancer: Sendable {
     var delays: DelayTable?
     /// Whether this node counts as slow, compared with the other voters of each group.
     private var verdicts: SortedMap<ReplicaGroupID, SlowVerdict> = SortedMap()
-    /// Since when this node leads each group, and how often in a row it was deposed soon.
+    /// Since when this node leads each group, and how often in a row it was deposed within
+    /// `shortTenure`.
     private var tenures: SortedMap<ReplicaGroupID, (since: Instant?, shortCount: Int)> = SortedMap()
 
     // MARK: Slow nodes
@@ -84,8 +86,8 @@ package struct LeaderBalancer: Sendable {
 
     // MARK: Taking a leadership
 
-    /// Tells the replica whether it may lead. The coordination group always may, because it
-    /// registers the nodes.
+    /// Tells the replica whether it may lead. A fenced node may lead only the coordination group,
+    /// because no node can confirm its registration while that group has no leader.
     static func allowLeadership(of group: GroupFacts) -> [GroupDirective] {
         guard !group.isCoordinationGroup else { return [] }
         let allowance = GroupDirective.drive(group.id, .leadershipAllowed(group.node.mayLead))
@@ -105,10 +107,12 @@ package struct LeaderBalancer: Sendable {
 
     /// Asks the leader for its group, if this node could take over at once.
     func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
-        // Where most disks are slow, writes always wait that long.
+        // If most voters have slow disks, long writes are normal and do not count against this
+        // node. So its writes get extra time: twice the sync time of a majority.
         let usualWait = (delays?.quorumDelay(of: group.voterNodes).sync ?? .zero) * 2
         let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 + usualWait } ?? false
-        // A fenced node would not campaign, and the leader takes no commands while it waits.
+        // A fenced node would not campaign, and the old leader would refuse commands until the
+        // transfer times out.
         let mayLead: Bool = group.isCoordinationGroup || group.node.mayLead
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
             mayLead, !isClockOff, !isSlow(group.node.id, in: group), !group.node.isStalled,
@@ -214,8 +218,9 @@ package struct LeaderBalancer: Sendable {
         tenures[group] = (now, shortCount)
     }
 
-    /// Pauses and lost packets depose a leader, but hardly show in the measured delays. So a node
-    /// that is deposed again and again waits ever longer before it asks for the group.
+    /// Pauses of its process and lost packets depose a leader, but hardly show in the measured
+    /// delays. So a node that is deposed again and again waits ever longer before it asks for the
+    /// group.
     package mutating func becameFollower(
         in group: ReplicaGroupID, because reason: StepDownReason, at now: Instant
     ) {
@@ -231,7 +236,8 @@ package struct LeaderBalancer: Sendable {
 
 extension GroupFacts {
     fileprivate var voterNodes: [NodeID] { raft?.configuration.voters.map(\.node) ?? [] }
-    /// Only message groups read history, so slow reads move no other group.
+    /// Whether this node's disk is slow to read history files. Nil for groups other than message
+    /// groups, because they read none.
     fileprivate var readVerdict: SlowVerdict? {
         GroupNumbers.storesMessages(id) ? node.readVerdict : nil
     }

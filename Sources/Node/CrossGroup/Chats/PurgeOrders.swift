@@ -10,19 +10,21 @@ public import NodeReplicas
 /// A purge rewrites history files, so the leader lets work collect for it. A purge is due
 /// `purgeDelay` after a text was deleted, or the expiry delay after a message has expired. The
 /// expiry delay is `purgeDelay`, but at most 23 hours, so that the purge of an expired message
-/// begins within a day. That delay has two roles:
+/// begins within a day. The expiry delay has two roles:
 ///
 /// - It lets expired messages collect. This is no safety margin for any of them, because a purge
-///   takes all that has expired, however recently.
-/// - It is the order's grace time: the purge follows a retention only if that has been unchanged
-///   for so long. This is a safety margin, in which the operator can undo a wrong value.
+///   removes all that has expired, however recently.
+/// - It is the grace time: a purge obeys the operator's retention setting only after that setting
+///   has been in force for so long. This is a safety margin, in which the operator can undo a wrong
+///   value.
 ///
 /// One wrong clock must not destroy messages, so expiry goes by the clocks of most nodes. While too
 /// few of these are known, only deleted texts are purged.
 struct PurgeOrders {
-    /// The time on which the nodes agree.
+    /// The current time as the nodes agree on it. It decides when deleted texts and ticks are due.
     let now: WallTime
-    /// The time that the clocks of most nodes have reached. Nil if too few of them are known.
+    /// The time that the clocks of most nodes have reached, which decides what has expired. Nil if
+    /// too few of these clocks are known.
     let reached: WallTime?
     /// The setting `history.purgeDelaySeconds`.
     let purgeDelay: Duration

@@ -15,9 +15,9 @@ public struct NodeVitals: Sendable {
     public var syncs = Histogram()
     public var memoryBytesMaximum: Int?
     public var pid: Int32 = 0
-    /// The node's own certificate, its chain, and the authorities that have signed them. The file
-    /// of trusted authorities may have further ones. These are left out here, and listed only by
-    /// the nodes whose certificates they have signed.
+    /// The node's own certificate, its chain, and the authorities that have signed them. Trusted
+    /// authorities that have signed only other nodes' certificates are left out, because those
+    /// nodes report them.
     public var certificates: [CertificateInUse] = []
     /// A sentence for each reason why this node would not start again or not rejoin, with its
     /// files as they are now.

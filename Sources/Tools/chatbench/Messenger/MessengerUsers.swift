@@ -108,6 +108,7 @@ struct MessengerUsers: ~Copyable {
     private var isQuiet: Bool {
         // Nodes hold receipts and `chat` frames back for up to a second.
         let silence = Duration.milliseconds(settings.receipts == .off ? 300 : 1_200)
+        // Each user always has exactly one ping in the timetable.
         let hasOnlyPings = timetable.count == users.count
         return hasOnlyPings && tally.missingCount == 0 && load.outstandingCount == 0
             && SystemClock.instant() - lastFrameAt > silence
@@ -140,8 +141,9 @@ struct MessengerUsers: ~Copyable {
             if settings.hasTyping { write(.typing(chat: chat(of: user), isOn: false), by: user) }
             load.sendNext(on: load.connections[user], at: due)
             load.flush(load.connections[user])
-            // Another member of the chat may still have to read an earlier message. This message
-            // then gets its receipt only with that `read`, so the receipt is not timed.
+            // Another member of the chat may still have to read an earlier message. That member
+            // then sends no delivery mark for this message, but only the planned `read`, so the
+            // receipt would be late and is not timed.
             let neighbor = user.isMultiple(of: settings.members) ? user + 1 : user - 1
             guard !timetable.contains(.read(user: neighbor)) else { return }
             users[user].awaitedMessage = UInt64(load.ledger.count)

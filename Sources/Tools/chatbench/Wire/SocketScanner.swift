@@ -114,6 +114,7 @@ public struct SocketScanner: Sendable {
         case 126:
             guard bytes.count >= 4 else { return .partial }
             (head, count) = (4, Int(bytes[2]) << 8 | Int(bytes[3]))
+            // A length that would fit into the second byte violates the protocol.
             guard count > 125 else { return .notPlain }
         default: return .notPlain
         }

@@ -33,6 +33,8 @@ struct NodeListCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
+        // `readProgress` returns nil if no node has a node list to give. The second request then
+        // gets an answer after all, or throws the reason.
         let roster =
             if let found = try endpoints.readProgress() { found } else {
                 try endpoints.read(AdminRoutes.progress())

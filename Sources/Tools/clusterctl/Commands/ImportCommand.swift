@@ -71,6 +71,7 @@ struct ImportCommand: Command {
         if let cluster { history = try GarbledImport.reading(of: history, for: cluster, &console) }
         try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
+        // A cluster with the setting `accounts.strict` would refuse invalid e-mail addresses.
         for warning in limits.isStrict ? history.leaveOutInvalidAddresses() : [] {
             console.writeError(warning)
         }
@@ -91,6 +92,8 @@ struct ImportCommand: Command {
         do throws(ControlFailure) {
             try limits.ask(options)
             let cluster = try ImportCluster(options, for: purpose, progress)
+            // The server key is otherwise created at its first use. A dry run creates it here,
+            // where a failure is caught, so that it can go on without the cluster.
             if purpose == .dryRun { try cluster.createKey() }
             return cluster
         } catch {

@@ -27,6 +27,8 @@ struct PageCommand: Command {
         guard let node = endpoints.node(overview.ring.node) else {
             throw .bad("\(overview.ring.node) answered, but the node list has no such node")
         }
+        // The nodes check the token's expiry, so it counts from the cluster's time and not from
+        // this machine's.
         let token = PageToken(issuedAt: overview.survey.time, scope: scope)
         let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"
         let url = "\(scheme)://\(node.adminAddress)/#token=\(endpoints.sign(token))"
