@@ -3,7 +3,7 @@ public import Base
 /// The unit costs of a cluster. `chatbench plan-costs` measures them, and `clusterctl plan`
 /// multiplies them by a workload.
 public struct PlanCosts: AdminShape {
-    /// The end of a raw value is its unit: bytes, microseconds of processor time (`cpu_us`), or
+    /// Each name in JSON ends with its unit: bytes, microseconds of processor time (`cpu_us`), or
     /// percent. The costs of accounts, chats and messages are for one replica. Bytes do not include
     /// a message's text.
     public enum Cost: String, CaseIterable, Sendable {
@@ -27,7 +27,7 @@ public struct PlanCosts: AdminShape {
         /// The typing indicators and the delivery and read receipts of one message, for each device
         /// of another user that receives it.
         case receiptTime = "receipt_cpu_us"
-        /// These three are what TLS adds to a connect, a connection and a delivery.
+        /// These three are what TLS adds to `connectTime`, `connectionMemory` and `deliveryTime`.
         case tlsConnectTime = "tls_connect_cpu_us"
         case tlsConnectionMemory = "tls_connection_memory_bytes"
         case tlsDeliveryTime = "tls_delivery_cpu_us"

@@ -16,7 +16,8 @@ public struct Schema: Equatable, Sendable {
     struct Object: Equatable, Sendable {
         var name: String
         var members: [Member]
-        /// The alternative objects that `merged` has combined into this one.
+        /// For a body that can take several shapes, the object of each shape. `Schema.merged` has
+        /// combined their members into `members`.
         var forms: [Schema] = []
         /// If a request has the member with this name, it is read as the alternative in `forms`
         /// that requires the member, even if it fits others too.

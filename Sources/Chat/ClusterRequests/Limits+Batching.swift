@@ -1,9 +1,9 @@
 public import Base
 
 extension Limits {
-    /// In a cluster with at least this many nodes, the news that users have connected or left, and
-    /// the queries for chat lists and notifications, wait briefly, so that several share one frame
-    /// between nodes. Each of them goes to many peers, and would otherwise cost a frame for each
-    /// peer.
+    /// From this number of nodes on, a node briefly delays some messages to its peers, so that
+    /// several share one frame. These are the news that users have connected or left, and the
+    /// queries for chat lists and notifications. Both go to many peers, so sending each at once
+    /// would take many frames.
     public static let batchingNodesMinimum = 6
 }

@@ -1,6 +1,7 @@
 import Base
 
-/// A set of pairs of a user and a 16-bit tag, in slots of four bytes.
+/// A set of pairs of a user and a 16-bit value, the tag, in slots of four bytes. The caller gives
+/// the tags their meaning, such as a counter or the node on which the user has a session.
 ///
 /// User ids are mostly dense. So each range of 65,536 ids has a hash table of its own, a segment,
 /// which stores only the low 16 bits of an id. All tags of a user lie side by side, so an access

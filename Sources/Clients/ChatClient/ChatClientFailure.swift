@@ -1,4 +1,4 @@
-/// Why a call or a sequence of a `RookeryClient` has failed.
+/// Why a call or an async sequence of a `RookeryClient` has failed.
 public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// An argument is wrong, or `ClientOptions.folder` cannot be written. Nothing was sent.
     case invalid(String)

@@ -7,8 +7,8 @@ extension RookeryClient {
     /// device's clock does not matter.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
-    /// The most unanswered sends. A node closes the connection after 60 refusals in a row, and this
-    /// stays far below that.
+    /// The most sends that wait for an answer. A node may refuse all of them for its rate limit,
+    /// and by default closes the connection after 60 such refusals in a row.
     private static let sendsOutstandingMaximum = 16
 
     /// Creates an account and logs in. If the account already exists with this password, as it does
@@ -54,7 +54,8 @@ extension RookeryClient {
         return try await openSession(request.encoded(), options)
     }
 
-    /// Logs in with the code of a provider, which the node exchanges for an ID token.
+    /// Logs in with the authorization code of an OpenID Connect provider. The node exchanges the
+    /// code for an ID token.
     public static func logIn(
         code: AuthorizationCode, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
@@ -101,6 +102,7 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
         if options.folder != nil {
+            // There is no access token yet. The client gets one by a refresh in the background.
             return try await connect(login.user, login, token: Bytes(), home: nil, nodes, options)
         }
         let (login, token) = try await renew(login, nodes, options)

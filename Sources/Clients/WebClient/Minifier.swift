@@ -4,10 +4,10 @@ public import Base
 ///
 /// A node runs it at each start, also in a debug build. It works on bytes to be fast there too.
 public enum Minifier {
-    /// Removes comments and needless white space, and shortens the private names of classes.
+    /// Removes comments and needless white space, and shortens private class members (`#name`).
     ///
-    /// Other names stay, so stack traces still name functions and classes. So does each line break
-    /// that could end a statement.
+    /// Other names stay, so stack traces still name functions and classes. Each line break that
+    /// could end a statement stays too.
     public static func script(_ source: Bytes) -> Bytes {
         var scanner = ScriptScanner(source.array)
         var output: [UInt8] = []

@@ -135,8 +135,8 @@ struct LogReader {
     /// Joins a segment's header, and its frames up to the first unreadable place.
     private mutating func joinBeginning(of scan: SegmentScan) {
         if let header = scan.header {
-            // A start copies the frames that may not have been synced into its new segment. Drop
-            // the originals.
+            // A starting node begins a new segment, and copies into it the last frames, which may
+            // not have been synced. Drop the originals.
             dropFrames(from: header.firstFrame)
             if isPlanted(.chainNotChecked) { position = nil }
             if let position, position != header.position {
@@ -165,7 +165,8 @@ struct LogReader {
     }
 
     /// Joins the valid frames that follow an unreadable place in an older segment. That place
-    /// cannot be a torn tail, because a segment is durable before the next one gets its name.
+    /// cannot be a torn tail, because a segment is durable before the next one is renamed from its
+    /// temporary name.
     private mutating func joinBehindEnd(of scan: SegmentScan, before next: SegmentScan) {
         guard let header = next.header else {
             guard next.frames.first.map({ $0.sequence > scan.position.next }) ?? true else {
@@ -183,7 +184,8 @@ struct LogReader {
     /// Decides whether the newest segment ends in a torn tail, which is cut off, or in damage.
     private mutating func joinTail(of scan: SegmentScan) {
         // `behindEnd` are the valid frames after the first unreadable place. `isLost` means that a
-        // frame which is known to have been durable is missing there.
+        // frame which is known to have been durable is missing there. An `objection` is damage of
+        // the file as a whole, such as a read error or a wrong size.
         let behindEnd = scan.framesBehindEnd()
         var isLost = scan.provesDamage(behindEnd)
         if isPlanted(.damageTakenForTornTail) { isLost = false }
@@ -247,8 +249,8 @@ struct LogReader {
 
     /// Overwrites with zeros what was being written when the node stopped.
     ///
-    /// A recycled segment has old bytes after its last frame. These may be zeroed too, but are not
-    /// reported as a torn tail.
+    /// A segment that reuses the file of an old one has old bytes after its last frame. These may
+    /// be zeroed too, but are not reported as a torn tail.
     private mutating func cutTail(of scan: SegmentScan, behindEnd: [Frame]) {
         let end = max(
             Frame.claimedEnd(in: scan.file, at: scan.end), behindEnd.last?.end ?? scan.end)

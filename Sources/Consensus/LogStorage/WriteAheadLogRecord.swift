@@ -23,7 +23,7 @@ public enum WriteAheadLogRecord: Hashable, Sendable {
     ///
     /// - Precondition: the id is not `.none`.
     case replicaCreated(ReplicaGroupID, ReplicaID)
-    /// The group's replica is removed: the log forgets it, and recovery does not name it.
+    /// The group's replica is removed. After a restart, the log no longer reports the group.
     case replicaRemoved(ReplicaGroupID)
 
     public var group: ReplicaGroupID {

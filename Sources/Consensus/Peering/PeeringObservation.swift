@@ -4,11 +4,12 @@ public import Base
 public enum PeeringObservation: Hashable, Sendable {
     case opened(NodeID, PeerChannel)
     case lost(NodeID, PeerChannel)
-    /// The connection was open and carried nothing.
+    /// The connection was closed, because no byte had arrived on it for several seconds.
     case stuck(NodeID, PeerChannel)
     /// The connections were closed, because a relay is far quicker.
     case lagging(NodeID, roundTrip: Duration)
-    /// In the handshake, the peer answered the small first frame, but not the large ping.
+    /// The peer answered the small first frame of the handshake, but not the large ping that
+    /// follows. The network may be dropping large packets.
     case lostLargeFrame(NodeID)
     /// The peer cannot be reached directly, so another node relays the link.
     case detoured(NodeID, through: NodeID)

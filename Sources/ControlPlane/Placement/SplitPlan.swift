@@ -43,8 +43,9 @@ public struct SplitPlan: Sendable {
 }
 
 extension GroupNumbers {
-    /// The first unused number. A successor's number is above its parent's, so the highest number
-    /// that was ever used still belongs to a group, and no retired number returns.
+    /// The next free number for a group of the parent's kind. It is enough to look at the existing
+    /// groups: a split replaces a group by groups with higher numbers, so the highest number ever
+    /// used still belongs to one of them.
     fileprivate static func nextSuccessor(
         of parent: ReplicaGroupID, after groups: [ReplicaGroupID]
     ) -> UInt32 {

@@ -54,6 +54,6 @@ public struct ListedObject: Hashable, Sendable {
 
 extension ClusterID {
     /// What this cluster stores under `ObjectRequest.ownerKey`: its id as a line of text. Nil until
-    /// the id is complete.
+    /// the id has its nonce, which the controller chooses when the cluster begins.
     public var ownerObject: Bytes? { nonce == nil ? nil : Bytes(description + "\n") }
 }

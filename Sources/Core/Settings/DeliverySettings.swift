@@ -6,9 +6,10 @@ public struct DeliverySettings: Sendable {
     /// Effects of a group kept in memory for subscribers that reconnect. For older effects, clients
     /// get a `gap`, which tells them to fetch the entries.
     public var recentEffectsMaximum = 16_384
-    /// The longest interval at which a subscriber learns the log's position.
+    /// The longest time between two batches of a stream. The leader then sends an empty batch,
+    /// which tells the subscriber up to which log index it has all effects.
     public var progressInterval: Duration = .seconds(1)
-    /// A subscriber without messages from the leader for this long asks again, and looks for
+    /// A subscriber without messages from the leader for this long subscribes again, and looks for
     /// another leader.
     public var silenceMaximum: Duration = .seconds(3)
     /// Whether the configuration file sets `progressInterval` or `silenceMaximum`. If so,
@@ -22,8 +23,8 @@ public struct DeliverySettings: Sendable {
 
     public init() {}
 
-    /// A subscriber that waits for the first batch of a stream asks again after this time at the
-    /// latest. It is also the shortest default of `silenceMaximum`.
+    /// A subscriber that waits for the first batch of a stream repeats its subscription after this
+    /// time at the latest. It is also the shortest default of `silenceMaximum`.
     public static let answerTimeout: Duration = .milliseconds(300)
 
     /// The settings that apply in `format`. Without `Feature.quietStreams`, a new leader may not

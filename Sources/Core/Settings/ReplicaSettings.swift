@@ -28,6 +28,7 @@ public struct ReplicaSettings: Sendable {
     public init() {
         // The leader answers proposals and reads, so followers need not learn of commits at once.
         raft.commitNoticeDelay = .milliseconds(25)
+        // A voter that restarts from an old copy of its disk must not lead the same terms again.
         raft.termsSkippedMaximum = 100_000
     }
 }

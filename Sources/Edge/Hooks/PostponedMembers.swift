@@ -5,13 +5,13 @@ import Settings
 /// The members who were using the app when they should have got a message's push notification.
 ///
 /// Such a member may still miss the message, so the notification is postponed and not dropped. The
-/// member is checked about once a minute, and is notified once absent, or after ten minutes.
-/// Reading the chat ends the wait.
+/// member is checked about once a minute, and is notified when no longer using the app, or after
+/// ten minutes. Reading the chat ends the wait.
 ///
 /// The message group stores a *position* for each chat, up to which `NotificationReader` has
-/// handled the entries. The position stays before these messages, so that a new leader finds them
-/// too. This type remembers how far the other members are done, so that they are not notified
-/// again.
+/// handled the entries. The position stays before the postponed messages, so that a new leader
+/// finds them too. This type remembers up to which entry the other members have been handled, so
+/// that they are not notified again. A *span* is a range of a chat's entries.
 struct PostponedMembers: Sendable {
     /// The postponement of one member's notification.
     struct Wait: Sendable {
@@ -56,7 +56,8 @@ struct PostponedMembers: Sendable {
     /// The longest postponement. Without it, an app that stays in the foreground would hold back
     /// the chat's position for ever.
     static let waitMaximum: Duration = .seconds(600)
-    /// The most chats with postponed members. Each search for new entries has to list them all.
+    /// The most chats with postponed members. Each query for new entries names all of them, so that
+    /// the message group skips them.
     private static let chatsMaximum = 16_384
     private static let membersMaximum = 1 << 18
 
@@ -131,14 +132,14 @@ struct PostponedMembers: Sendable {
         let (waits, handled) = (chat.waits, chat.handled)
         membersCount -= waits.count
         (chat.waits, chat.due) = ([:], nil)
-        // If a notification fails, the whole span is found again.
+        // Move `handled` back, so that `work` returns the whole span again if a notification fails.
         (chat.handled, chat.isDue) = (span.after, false)
         chats[span.chat] = chat
         return (waits, max(handled, span.after))
     }
 
-    /// Ends a span that `work` has returned. Returns the entries that the replicated position can
-    /// pass now.
+    /// Ends a span that `work` has returned. Returns the entries over which the chat's stored
+    /// position can now advance.
     mutating func finish(_ span: ChatSpan) -> ChatSpan {
         guard var chat = chats[span.chat] else { return span }
         chat.handled = span.through

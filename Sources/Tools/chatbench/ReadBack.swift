@@ -27,6 +27,7 @@ struct ReadBack: ~Copyable {
 
     /// Records every entry of every chat in `ledger`.
     mutating func read(into ledger: inout MessageLedger) throws(BenchFailure) {
+        // The highest acknowledged `seq` of each chat.
         let heads = ledger.heads(conversations: population.conversations.count)
         var places = population.conversations.indices.map { Place(conversation: $0, after: 0) }
         while !places.isEmpty {

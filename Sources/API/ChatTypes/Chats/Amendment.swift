@@ -60,7 +60,7 @@ public struct Reaction: Hashable, Sendable {
     /// UTF-8.
     public var emoji: Bytes
     public var count: UInt64
-    /// Some of the users. If the user who asked for the message is among them, that user comes
+    /// Some of the users. If the user who has fetched the message is among them, that user comes
     /// first.
     public var users: [UserID]
 

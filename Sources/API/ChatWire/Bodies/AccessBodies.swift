@@ -19,8 +19,8 @@ public struct SessionsAnswer: Hashable, Sendable {
         public var id: String
         public var device: DeviceID
         public var client: ClientApp?
-        /// Log-ins from before an upgrade were not recorded one by one. One row stands for all of
-        /// them on a device, and has nil here.
+        /// Earlier releases did not record each log-in. One item stands for all such log-ins of a
+        /// device, and has nil here.
         public var began: WallTime?
         public var refreshed: WallTime?
         /// The address from which the log-in began or was last refreshed.

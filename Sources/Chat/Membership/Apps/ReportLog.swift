@@ -64,7 +64,8 @@ struct ReportLog: Sendable {
         return .app(.reported(report, isNew: wasOpen))
     }
 
-    /// The reports stay, without their copies of the user's messages.
+    /// Removes the copies of messages from the reports about a user whose texts are erased. The
+    /// reports themselves stay.
     mutating func removeMessages(of user: UserID) {
         for index in reports.indices where reports[index].user == user {
             bytes -= reports[index].message?.entry.count ?? 0

@@ -2,12 +2,13 @@ internal import Base
 
 /// Says which user or chat of another membership group has a `UniqueKey`, such as a name.
 struct Pointer: Hashable, Sendable, ByteCodable {
-    /// Reserves a key while another group is creating its owner.
+    /// Reserves a key while another group is creating the user or chat that will have it.
     static let claim = Pointer(to: 0)
 
     let id: UInt64
-    /// For a push token, the log index at which its owner registered it. It keeps a late
-    /// cross-partition command from removing a newer registration.
+    /// If the key is a device's push token, the log index at which the user registered it. A late
+    /// cross-partition command that removes the token names this index, and so cannot remove a
+    /// newer registration.
     let ticket: LogIndex
 
     init(to id: UInt64, ticket: LogIndex = .zero) {
@@ -74,8 +75,8 @@ struct PointerTable: Sendable {
 extension PointerTable: ByteCodable {
     func encode(into writer: inout ByteWriter) { Self.encode(rows, into: &writer) }
 
-    /// A snapshot holds a reference only to the rows. If it held the whole table, the next change
-    /// would have to copy the hash index.
+    /// Takes only the rows, so that a snapshot that is being written need not retain the whole
+    /// table. Otherwise the next change would copy the hash index `places` (copy-on-write).
     static func encode(
         _ rows: ChunkedArray<(key: UniqueKey, pointer: Pointer)>, into writer: inout ByteWriter
     ) {

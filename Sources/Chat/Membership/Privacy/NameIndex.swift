@@ -20,7 +20,7 @@ struct NameIndex: Sendable {
     private static let newAccountsMinimum = 16
     /// Only this many words of a search are looked up. They narrow the search enough.
     private static let wordsMaximum = 8
-    /// Reading this many rows counts as one step of work, as in `NameWords`.
+    /// A search has a budget of steps, which limits its time. Reading this many rows counts as one.
     private static let stepRows = 64
 
     /// The rows of each segment ascend.
@@ -30,7 +30,8 @@ struct NameIndex: Sendable {
 
     // MARK: Building
 
-    /// Covers further accounts, up to the end of a segment.
+    /// Adds further accounts to the index, up to the end of a segment. Each row counts as one step,
+    /// and so do `NameWords.stepBytes` bytes of names.
     mutating func extend(over users: ChunkedArray<UserState>, stepsMaximum: Int) {
         guard users.count - end >= Self.newAccountsMinimum else { return }
         if end == segments.count * Self.segmentAccounts { segments.append([]) }
@@ -76,7 +77,7 @@ struct NameIndex: Sendable {
     }
 
     /// Adds a row for each word of the name. `folded` is a buffer for the name without case and
-    /// accents. Returns the cost, as `NameWords.fold` does.
+    /// accents. Returns the work of removing those, as the equivalent number of ASCII bytes.
     private static func add(
         _ name: String, at place: Int, to rows: inout [Row], _ folded: inout FoldedText
     ) -> Int {

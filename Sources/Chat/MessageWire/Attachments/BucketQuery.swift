@@ -51,8 +51,9 @@ public enum PartStanding: UInt8, Hashable, Sendable, ByteCodable {
 
 public struct BucketSummary: Hashable, Sendable {
     public let address: String
-    /// Changes each time that a bucket is turned on, so that steps from an earlier use are refused.
-    /// Comparing addresses would not do, because the same prefix may have been emptied in between.
+    /// Changes each time that a bucket is turned on. Commands about the bucket's objects name this
+    /// number, so that a late one from an earlier use of a bucket is refused. Comparing addresses
+    /// would not do, because the same prefix may have been emptied in between.
     public let epoch: UInt64
     /// Whether the bucket is being turned off.
     public var isLeaving = false

@@ -4,13 +4,13 @@ internal import MessageWire
 internal import Settings
 
 /// What flushed entries say about a command, such as whether it is a retry. `apply` cannot wait for
-/// a disk. So the leader reads the history files first, and puts these findings in front of the
-/// command in the log.
+/// a disk. So the leader reads the history files first, and writes these findings into the same log
+/// entry as the command.
 struct Findings: Sendable {
     /// The entry that an earlier attempt of a post has added.
     struct Original: Sendable {
+        /// Whether the post has the same content as that entry.
         enum Match: UInt8, ByteCodable {
-            /// Whether the post has the same content as that entry.
             case different = 0, same = 1
             /// The app's check has changed the entry.
             case changed = 2
@@ -22,7 +22,8 @@ struct Findings: Sendable {
         let match: Match
     }
 
-    /// The `ord`, or count of messages, at a position that is marked as read.
+    /// For a `seq` that the command marks as read, its `ord`: the number of messages in the chat up
+    /// to and including that entry.
     struct Ordinal: Sendable {
         let chat: ChatID
         let seq: SequenceNumber
@@ -42,8 +43,8 @@ struct Findings: Sendable {
     /// The message that a post edits, deletes, pins or reacts to, or the first message of its
     /// thread, if that message is flushed.
     @OnHeap var target: TargetState?
-    /// What the chat's flushed index has about the earlier edits, reactions and replies of that
-    /// message.
+    /// What the history files have about the earlier edits, reactions and replies of that message.
+    /// Most of it is nodes of the chat's `AmendmentTree`.
     @OnHeap var amendments: FlushedAmendments?
     /// One item for each entry of an import, or empty.
     var imported: [Imported] = []

@@ -3,8 +3,9 @@ internal import Base
 /// An index from each user to the user's chats in this group, so that a chat list need not look at
 /// other users' chats. It is derived from the chats' members, so snapshots do not contain it.
 ///
-/// Most users have few chats in a group, so many users share one array. An array for each user
-/// would take several times the memory, and a third of the time that a node needs to start.
+/// Most users have few chats in a group, so many users share one array, a bucket. An array for each
+/// user would take several times the memory, and building them would take a third of a node's
+/// start-up time.
 struct UserChats: Sendable {
     private struct Pair: Comparable, Sendable {
         let user: UserID
@@ -36,10 +37,10 @@ struct UserChats: Sendable {
     /// Each bucket is sorted. A change moves pairs of one bucket only.
     private var buckets = [[Pair]](repeating: [], count: Int(bucketsCount))
 
-    /// The total length of all lists.
+    /// The number of pairs of a user and a chat.
     var count: Int { buckets.reduce(0) { $0 + $1.count } }
 
-    /// Ascending.
+    /// The user's chats, ascending.
     subscript(user: UserID) -> [ChatID] {
         let pairs = buckets[Self.bucket(of: user)]
         let start = pairs.indices.lowerBound { pairs[$0].user < user }

@@ -29,8 +29,8 @@ struct ReadPosition: Sendable {
     /// Records a mention. It need not be the newest, because an edit can add a mention to an
     /// earlier message.
     ///
-    /// - Parameter authors: the senders of the chat's mentions. Nil before format 4, which keeps
-    ///   only the newest mentions.
+    /// - Parameter authors: who wrote the chat's messages with mentions. Nil before cluster format
+    ///   4, and then no earlier mention is spared.
     mutating func recordMention(in message: RecentMessage, among authors: MessageAuthors?) {
         let seq = message.seq
         guard seq > read else { return }

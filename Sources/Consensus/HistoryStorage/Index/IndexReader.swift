@@ -1,15 +1,17 @@
 import Base
 import LogStorage
 
-/// Finds, in the search indexes of a group's history files, the positions that may match a search.
-/// It caches the pages that it has read lately.
+/// Finds, in the search indexes of a group's history files, the entries that may match a search. It
+/// names them by their positions, that is, their `seq`. It caches the pages that it has read
+/// lately.
 ///
 /// An edit in a newer file can add words to a message in an older one. So an index is useful only
 /// if all newer files have one too. The reader goes from the newest file backwards, and stops at
 /// the first one without a usable index. All older entries count as possible matches.
 ///
-/// An index consists of segments (`IndexLayout`). A segment maps each word's key to its postings,
-/// which refer to spans. A span is a few consecutive entries of one chat, or one edit. A segment's
+/// An index consists of segments (`IndexLayout`). A segment maps each word, encoded as a number
+/// (its key), to the spans that contain it. A span is a few consecutive entries of one chat, or one
+/// edit. A posting refers to a span: it is twice the span's number, plus 1 for an edit. A segment's
 /// head says where its pages of keys and of spans are, and the file's table where the heads are.
 struct IndexReader: Sendable {
     private struct Segment {
@@ -49,8 +51,11 @@ struct IndexReader: Sendable {
         spanPages = AgingCache(bytesMaximum: cacheBytes / 4)
     }
 
-    /// - Parameter indexes: the history files that have an index. Each `bytes` is the size of the
-    ///   index.
+    /// Returns, for each chat of the question, the ranges of positions that may match. If an index
+    /// is damaged, that is all positions.
+    ///
+    /// - Parameter indexes: the history files that have an index, but with the size of the index in
+    ///   `Run.bytes`.
     mutating func answer(
         _ question: IndexQuestion, in indexes: [Run], cluster: UInt64, version: UInt32,
         from files: some RunFiles

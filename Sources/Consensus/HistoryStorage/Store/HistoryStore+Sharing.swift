@@ -4,11 +4,11 @@ import Settings
 
 /// After a split, several replicas of a node read the same history files (runs). Both successors
 /// use the parent's files where they are, because dividing them would make clients wait (see
-/// `RunScope`).
+/// `RunScope`). Later each successor *trims* such a file: it copies its own chats to a new file.
 ///
-/// If each replica removed the files that it no longer needs, the first successor to trim a file,
-/// by copying out its own chats, would destroy the other's history. So each group lists the files
-/// that it needs, and a file is removed only when no group of this node lists it. The lists are not
+/// If each replica removed the files that it no longer needs, the first successor to trim a file
+/// would destroy the other's history. So the store keeps, for each group, a list of the files that
+/// the group needs. A file is removed only when no group of this node lists it. The lists are not
 /// stored: after a start they follow from the file names and the replicas' snapshots.
 ///
 /// - While the parent's replica is on this node, neither the parent nor its successors merge, purge
@@ -17,11 +17,12 @@ import Settings
 /// - When that replica is gone, the parent still lists its files, as an orphan: a group without a
 ///   replica here. So a successor finds them, however late it is opened. The successors merge and
 ///   purge only their own files meanwhile, because rewriting an inherited one would free no space.
-/// - The node discards the orphan when each successor that it expects has its first state. Then the
-///   trims begin. A file that one successor has trimmed comes next for the other, so that the
-///   shared file goes soon and the disk needs spare room for only one.
-/// - A purge is finished on this node only when no shared file can have its texts any more, even if
-///   only the other successor still lists that file.
+/// - The node discards the orphan when each successor that it has or will get has loaded its
+///   initial state, and so lists its inherited files. Then the trims begin. A file that one
+///   successor has trimmed comes next for the other, so that the shared file goes soon and the disk
+///   needs spare room for only one.
+/// - A purge is finished on this node only when no shared file can have the texts to be removed,
+///   even if only the other successor still lists that file.
 extension HistoryStore {
     /// The group has ended in a split. Its files and its successors' stay as they are until its
     /// replica is closed.
@@ -39,10 +40,11 @@ extension HistoryStore {
     // MARK: Taking files
 
     /// Adds to the group's lists the files that its state needs and that other groups have here.
-    /// The history files count as unconfirmed, like those that a start finds: they are not read
-    /// until they are known to belong to the group's history.
+    /// The history files count as unconfirmed: they are not read until they are known to belong to
+    /// the group's history, and not to one that a recovery or a restore gave up.
     ///
-    /// - Parameter flush: the replica has the history files up to here, or fetches them.
+    /// - Parameter flush: history files that end at or before this flush are left out, because the
+    ///   replica has them already or fetches them.
     mutating func inherit(
         _ contents: FlushedContents, after flush: HistoryFlush, by group: ReplicaGroupID
     ) {
@@ -69,8 +71,10 @@ extension HistoryStore {
         }
     }
 
-    /// Whether a history file that another node's replica has named is on this disk already, so
-    /// that `group` need not fetch it.
+    /// Whether a history file that another node has offered is on this disk already, so that
+    /// `group` need not fetch it. A copy counts if another group reads it, or if it is still unread
+    /// (`RunSet.ahead`). Another group's unread copy does not count if `group` has found it
+    /// damaged.
     func isAtHand(_ run: Run, for group: ReplicaGroupID) -> Bool {
         let isDamaged = groups[group]?.runs.damaged.contains(run) == true
         return groups.contains { id, state in
@@ -85,9 +89,9 @@ extension HistoryStore {
         groups.contains { $0.key != group && $0.value.fetching.flatMap(output)?.name == name }
     }
 
-    /// If two successors share a fetched file, lists it under their ancestor too, as a start would.
-    /// The file may become the last copy of the other successor's chats, so no trim begins until
-    /// that successor's leader has confirmed that it does not need the file.
+    /// If two successors share a fetched file, adds it to their ancestor's list too. The file may
+    /// become the last copy of the other successor's chats, so no trim begins until that
+    /// successor's leader has confirmed that it does not need the file.
     mutating func listUnderAncestor(_ run: Run, fetchedBy group: ReplicaGroupID) {
         let ancestor = run.name.group
         guard scope(of: group).shares(run.name), groups[ancestor]?.isOpen != true else { return }
@@ -120,13 +124,14 @@ extension HistoryStore {
         remove(unlisted.map(\.file))
     }
 
-    /// Has the other groups of this node drop the history files that the replica has given up
-    /// without a confirmation from another replica. Such a file may have messages that a recovery
-    /// gave up. If it stayed, the replica's next start would trust it by its name.
+    /// The group's replica has dropped `runs`, which no other replica has confirmed to be of its
+    /// history. This makes the other groups of this node drop them too. Such a file may have
+    /// messages that were lost in a recovery. If it stayed on the disk, the replica would trust it
+    /// by its name after a restart.
     ///
     /// There are two exceptions. No group drops a file whose last flush the replica knows to be of
-    /// its own history, as all are if there was no recovery. And a group keeps a file that it reads
-    /// or has had confirmed.
+    /// its own history, as all flushes are if there was no recovery. And a group keeps a file that
+    /// it reads, or that is confirmed for it.
     mutating func distrust(_ runs: [Run], of group: ReplicaGroupID) {
         guard let own = groups[group]?.runs, groups[group]?.hasOneHistory == false else { return }
         let scope = scope(of: group)
@@ -155,8 +160,8 @@ extension HistoryStore {
         return ancestors.contains { groups[$0.share.group]?.runs.lists(run.name) == true }
     }
 
-    /// The history files on this disk that may have texts which the replica's last purge covers,
-    /// also those that only other groups still read.
+    /// The history files on this disk that may still have texts which the group's last purge must
+    /// remove. That includes shared files that only other groups still list.
     func unpurged(of group: ReplicaGroupID) -> [Run] {
         guard let state = groups[group] else { return [] }
         var runs = state.unpurged

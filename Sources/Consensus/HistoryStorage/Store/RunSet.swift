@@ -4,6 +4,10 @@ import Settings
 /// Tracks the history files (runs) of one group on this disk, including those that it has inherited
 /// in a split. Their names say which flushes they cover, so there is no manifest. A hole is a range
 /// of flushes that no intact file covers.
+///
+/// After a recovery or a restore, a group can make flushes with the same numbers again, but with
+/// other messages. The old and the new sequence of flushes are different *histories*, and a replica
+/// must read only files of its own (`KnownHistory`).
 struct RunSet: Sendable {
     /// The files that readers use, ascending. None has all flushes of another.
     private(set) var intact: [Run] = []
@@ -13,18 +17,20 @@ struct RunSet: Sendable {
     /// Files that a larger one has replaced. They stay until the durable snapshot reaches the flush
     /// `until`, because a start with an older snapshot needs them.
     private var displaced: [(run: Run, until: UInt64)] = []
-    /// Files with flushes after `flush`, or that no replica has confirmed yet. They may have
-    /// messages that a recovery or restore gave up, so nothing reads them.
+    /// Files with flushes after `flush`, and files that are not known to be of the replica's
+    /// history. Nothing reads them, because they may have messages that a recovery or restore gave
+    /// up.
     private(set) var ahead: [Run] = []
-    /// The history files of `ahead` that another replica has named as belonging to the awaited
-    /// history.
+    /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
+    /// example because another replica has offered them.
     private var confirmed: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none
-    /// The last flush in the replica's durable snapshot. A start trusts history files only that
-    /// far, so only these are merged.
+    /// The number of the last flush in the replica's durable snapshot. After a restart the replica
+    /// trusts history files only that far, so only these are merged.
     private(set) var keptCount: UInt64 = 0
-    /// The last flush of a received snapshot, which waits for its history files.
+    /// The last flush of a snapshot that the replica has received. The snapshot is installed only
+    /// when its history files have been fetched.
     private(set) var awaited: HistoryFlush?
     /// Flushes at which other nodes say that one of their files or holes begins. The replica asks
     /// for each section of a hole between these edges separately, so that one lost file does not
@@ -160,7 +166,7 @@ struct RunSet: Sendable {
     }
 
     /// Starts waiting for another snapshot, which may be of another history. So the fetched files
-    /// stay, but a replica must name them again before they are used.
+    /// stay, but must be confirmed again before they are used.
     mutating func expect(_ flush: HistoryFlush?) {
         awaited = flush
         confirmed = []
@@ -185,8 +191,8 @@ struct RunSet: Sendable {
         intact.insert(run, at: intact.indices.lowerBound { intact[$0].name.first < name.first })
     }
 
-    /// This group or another one has found damage in the history file. A group that reads the file
-    /// keeps it as damaged, and a group that had it only ahead drops it.
+    /// This group or another one has found damage in the history file. If this group reads the
+    /// file, it moves to `damaged`. If it is only in `ahead`, it is dropped.
     mutating func recordDamage(of name: RunName) {
         confirmed.removeAll { $0 == name }
         dropUnconfirmed(name)

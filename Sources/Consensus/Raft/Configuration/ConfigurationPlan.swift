@@ -73,8 +73,9 @@ extension RaftConfiguration {
             next.append(member)
         }
         if next.sorted() == voters { return .unchanged }
-        // A learner on the same node as a voter is meant to replace that voter. So if the voter
-        // leaves the group, that learner leaves too.
+        // A learner on the same node as a voter is a new replica that is meant to replace that
+        // voter, for example after a lost disk. So if the voter leaves the group, that learner
+        // leaves too.
         let staying: [RaftMember] = learners.filter {
             !next.contains($0) && (nodes.contains($0.node) || voter(on: $0.node) == nil)
         }

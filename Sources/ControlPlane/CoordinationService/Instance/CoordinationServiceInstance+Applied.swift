@@ -3,11 +3,13 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Handles applied log entries. Watch events, replies to writes, and reads are sent in this order.
+// Handles applied log entries. Clients get first the watch events, then the replies to writes, and
+// then the answers to reads.
 //
 // A `slot` is a connection's index in `table`. `tracker` finds silent sessions on the leader, and
 // `origins` counts the sessions that each host has opened here. A read barrier is passed when this
-// node has applied all that was committed when it asked the leader.
+// node has applied all that was committed when it asked the leader. `ownTerm` is nil unless this
+// node leads.
 extension CoordinationServiceInstance {
     /// This node's replica has applied entries.
     ///
@@ -39,8 +41,9 @@ extension CoordinationServiceInstance {
         into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
-        // This may lower both values: a new replica begins at a lower index than the replica that
-        // it replaces, and after a recovery that lost entries it does not catch up.
+        // This may lower both values. If this node's replica was replaced, the new one begins at a
+        // lower index than the old one had reached. After a recovery that lost entries, it does not
+        // catch up with the old one either.
         (appliedThrough, zxid) = (index, machine.zxid)
         for slot in table.indices where table[slot].isLive {
             switch table[slot].stage {
@@ -97,7 +100,8 @@ extension CoordinationServiceInstance {
         drop(slot, into: &directives)
     }
 
-    /// Continues with connections whose requests were answered.
+    /// Goes on with the next requests of the connections in `ready`, whose earlier requests have
+    /// been answered.
     mutating func advanceReady(
         _ machine: CoordinationMachine, into directives: inout [CoordinationServiceDirective]
     ) {
@@ -112,8 +116,9 @@ extension CoordinationServiceInstance {
         ready.removeAll(keepingCapacity: true)
     }
 
-    /// Proposes to delete more znodes of ended sessions, if there are any and the last proposal has
-    /// been applied.
+    /// Proposes to delete more ephemeral znodes of ended sessions, if there are any. It proposes
+    /// again only when the number of ephemeral znodes has changed, which it takes as the sign that
+    /// the last proposal was applied.
     mutating func continueClosing(
         _ machine: CoordinationMachine, into directives: inout [CoordinationServiceDirective]
     ) {

@@ -8,7 +8,7 @@ public import ZooKeeperWire
 // A `slot` is a connection's index in `table`. A touch tells the leader that a session's client was
 // active, and the leader's `tracker` finds the silent sessions. A barrier is a request for the
 // commit index, which only a leader with a majority answers. `leaderEpoch` rises whenever this node
-// learns of a leader.
+// learns of a leader. `ownTerm` is nil unless this node leads.
 extension CoordinationServiceInstance {
     /// Advances the clock to the moment of an event. `timeDidAdvance` is called regularly, so a
     /// long gap means that this node did not run. What clients sent meanwhile may still be unread,
@@ -104,10 +104,12 @@ extension CoordinationServiceInstance {
 
     /// Call this when `applied` has reported an entry of the present leader's own term.
     ///
-    /// Unanswered commands that were bound to an earlier term are now lost for certain, and are
-    /// proposed again. Commands without a term may still be on a slow link, so their connections
-    /// are closed and the clients reconnect. If a leader returns in the same term, the timeout in
-    /// `isWriteOverdue` closes the connection instead.
+    /// A command usually names the only Raft term in which it may enter the log (`proposalTerm`).
+    /// If that is an earlier term and the command is unanswered, it is now lost for certain, and is
+    /// proposed again. A command that names no term may still be on its way and be applied, so its
+    /// connection is closed and the client reconnects. If this node has only lost and regained the
+    /// same leader, in the same term, the timeout in `isWriteOverdue` closes the connection
+    /// instead.
     public mutating func leaderSettled(
         machine: CoordinationMachine, at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -127,7 +129,8 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// Returns what the next leader has to `inherit` after this node transferred the leadership.
+    /// Returns the sessions that were silent for all the time that this node led. After a transfer
+    /// of the leadership, the next leader passes them to `inherit`.
     public mutating func takeSilentSessions() -> SilentSessions? { silentSessions.take() }
 
     /// Call this on a new leader with the sessions from which the previous leader never heard. They

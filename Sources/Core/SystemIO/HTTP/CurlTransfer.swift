@@ -31,7 +31,7 @@ final class CurlTransfer {
     private let limit: HTTPTransfers.TimeLimit
     private let bodyBytesMaximum: Int
     /// True for a request to an object store, where a successful answer is useless if its body is
-    /// cut off.
+    /// cut off. Only such requests have an `HTTPTransfer.method`.
     private let needsWholeBody: Bool
     /// Nil if the transfer goes directly to its host.
     private let proxy: HTTPProxy?
@@ -100,7 +100,8 @@ final class CurlTransfer {
         return .success(answer)
     }
 
-    /// Gives up. The connection closes if no other transfer uses it, since it may be dead.
+    /// Ends a transfer whose deadline has passed. Its connection may be dead, so it closes if no
+    /// other transfer uses it.
     func expire() -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
         let code = curl.set(.forbidReuse, of: handle, to: 1)
         invariant(code == 0, "libcurl refuses an option that it has always had: \(code)")
@@ -168,7 +169,8 @@ final class CurlTransfer {
         }
         guard curl.hasHTTP2 else { throw .init(reason: "libcurl lacks HTTP/2") }
         try set(.httpVersion, transfer.usesTLS ? http2IfOffered : http2AtOnce)
-        // libcurl 7.88 fails each further request on a connection with prior knowledge.
+        // Without TLS, HTTP/2 begins without negotiation ("prior knowledge"). libcurl 7.88 fails
+        // every request but the first on such a connection, so it is not reused.
         if !transfer.usesTLS, curl.version >> 8 == 0x07_58 {
             try set(.freshConnection, 1)
             try set(.forbidReuse, 1)
@@ -202,7 +204,8 @@ final class CurlTransfer {
         try set(.socketContext, Int(EventPoll.milliseconds(of: unacknowledged)))
     }
 
-    /// The empty texts keep libcurl from reading `https_proxy` and `no_proxy`.
+    /// Setting an empty proxy, or an empty list of direct hosts, keeps libcurl from reading the
+    /// environment variables `https_proxy` and `no_proxy`.
     private func setProxy() throws(HTTPTransfer.Failure) {
         try set(.proxy, proxy?.url ?? "")
         guard let proxy else { return }
@@ -216,8 +219,8 @@ final class CurlTransfer {
     /// Sets the file of trusted certificate authorities; nil keeps libcurl's default.
     private func setAuthorities(_ file: String?) throws(HTTPTransfer.Failure) {
         if let file { try set(.authoritiesFile, file) }
-        // With a folder beside the file, libcurl parses the file anew for each connection. So turn
-        // the folder off.
+        // If libcurl has both a file and a folder of authorities, it parses the file anew for each
+        // connection. So turn the folder off.
         if file != nil || curl.fact(.authoritiesFile, of: handle) != 0 {
             try set(.authoritiesFolder, 0)
         }

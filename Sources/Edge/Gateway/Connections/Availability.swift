@@ -41,8 +41,9 @@ struct Availability: Sendable {
         guard request.method == .get || request.method == .head else { return nil }
         return switch request.path {
         case "/healthz": .body(status: 200, #"{"status":"alive"}"#)
-        // Only the admin port can check the replicas. Ignoring the parameter would report "ready",
-        // and a tool could replace the next machine too early.
+        // `/readyz?replicas=whole` asks whether the node's replicas have caught up, which only the
+        // admin port can answer. Ignoring the parameter would report "ready", and a tool that
+        // replaces machines one by one could go on too early.
         case "/readyz" where request.target.queryItems.contains { $0.name == "replicas" }:
             .refused(.invalidField("replicas", "is for the admin port"))
         case "/readyz" where isNodeReady && !refusesAll: .body(status: 200, #"{"status":"ready"}"#)

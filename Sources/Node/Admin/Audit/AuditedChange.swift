@@ -32,8 +32,8 @@ public struct AuditedChange: Hashable, Sendable {
         case backup
         case bucket(action: String)
         case purge
-        /// The operator confirms that log time is right although it has jumped ahead, so that the
-        /// purges of expired messages resume.
+        /// The operator confirms that the message groups' log time is right although it has jumped
+        /// ahead. After such a jump, purges keep expired messages until this confirmation.
         case acceptTime
         /// A message that is deleted again, because a restore has brought it back.
         case deletion(ChatID, SequenceNumber)
@@ -42,7 +42,7 @@ public struct AuditedChange: Hashable, Sendable {
         case reportClosing(ReportID)
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)
-        /// A limit of all groups, by its key.
+        /// A change of a limit that the cluster stores, by the name that `clusterctl set` takes.
         case setting(String, Int64)
     }
 

@@ -3,10 +3,12 @@ import AdminWire
 import Base
 import Raft
 
-/// Brings groups to their wanted leaders and voters, and carries operators' changes to their end.
+/// Brings groups to the leaders and voters of their assignments, and follows operators' changes
+/// until they are done.
 ///
-/// `leaders`, `voters` and `changes` each get `GroupFacts`, and return what they want done.
-/// `GroupBootstrap`, `LeaderSearch` and `LostMajority` decide in the same way and need no state.
+/// This type holds the state of the parts that decide. `leaders`, `voters` and `changes` each get
+/// what this node knows about a group (`GroupFacts`), and return what they want done.
+/// `GroupBootstrap`, `LeaderSearch` and `LostMajority` work alike, but have no state to keep here.
 package struct GroupReconciler: Sendable {
     private static let checkInterval: Duration = .seconds(1)
 

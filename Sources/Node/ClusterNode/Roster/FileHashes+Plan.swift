@@ -3,8 +3,9 @@ import Placement
 import Settings
 
 extension FileHashes {
-    /// Hashes the parts of the configuration that must be equal on all nodes. The order of items in
-    /// the file does not count, nor which of the token keys signs.
+    /// Hashes the parts of the configuration that must be equal on all nodes. The hashes do not
+    /// depend on the order of items in the file, nor on which token key signs new tokens and which
+    /// ones only verify them.
     init(of plan: NodePlan) {
         let secrets = plan.secrets
         let hooks = plan.settings.hooks.map { (hook: HookSettings) -> [Bytes] in

@@ -4,13 +4,15 @@ internal import NodeRoster
 
 /// What a node finds at its start about its place in the cluster.
 struct StartingPoint {
-    /// The file `marks`, which records how far this node's and its peers' logs have reached.
+    /// The file `marks`. It has the number of this node's write-ahead log, which rises each time
+    /// that the node begins a new log, and records how far the peers' logs have reached.
     let marks: LogMarks?
     let roster: Roster
     let clusterID: ClusterID
 
-    /// Reads the file `marks`. A damaged file is as good as none: peers still remember, and the
-    /// tree has the node list.
+    /// Reads the file `marks`. A damaged file is treated as missing. The node can do without it:
+    /// its peers still remember how far its log had reached, and the coordination tree has the node
+    /// list.
     init(_ recovery: Recovery, in stored: StoredFiles, into directives: inout [NodeDirective]) {
         var found: (marks: LogMarks?, roster: Roster) = (nil, Roster())
         do throws(DecodeFailure) {
@@ -34,8 +36,9 @@ extension RollbackGuard {
         _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
         at now: Instant
     ) {
-        // A verdict in the marks says that a log was found to be rolled back. If the present log
-        // has no votes or entries, such marks describe the previous log, which was set aside.
+        // `isNumbered` means that the file `marks` belongs to the present log. A verdict in that
+        // file says that a log was found to be rolled back to an older copy. If the present log has
+        // no votes or entries, the verdict is about the previous log, which was set aside.
         let isNumbered = point.marks != nil && point.marks?.verdict == nil && !recovery.isNew
         let isUsed = recovery.hasActed || isNumbered
         var start = Circumstances()

@@ -3,18 +3,18 @@ import ClusterRequests
 import Membership
 import MembershipWire
 
-/// After a recovery, makes one membership group send another one fresh copies of all facts that the
-/// receiver has from it, such as blocks between their users.
+/// After a recovery, makes one membership group send another one everything again that the receiver
+/// should know from it, such as blocks between their users. Either group may have lost log entries,
+/// so the two may disagree.
 ///
-///     timeline ──a loss since the last agreement──▶ resynchronising ──▶ agree ──▶ done
-///
-/// Every request may be retried. The facts travel as cross-partition commands, which the
-/// `CrossPartitionDispatcher` delivers.
+/// The data travels as cross-partition commands, which the `CrossPartitionDispatcher` delivers.
+/// This type goes through the cases of `Stage` in their order. If neither group has lost entries
+/// since they last agreed, it is done after the first. Every request may be retried.
 package struct Resynchronisation: Sendable {
     private enum Stage: Sendable {
         /// Asks for the receiver's timeline, which shows whether a loss needs repair.
         case timeline
-        /// The sender queues the facts, a page at a time, from this position on.
+        /// The sender queues those commands, a page at a time, from this position in its tables on.
         case resynchronising(from: UInt64, Timeline)
         /// The sender records that the two groups agree as of this timeline of the receiver.
         case agree(Timeline)

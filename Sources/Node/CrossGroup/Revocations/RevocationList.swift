@@ -23,14 +23,15 @@ struct RevocationList: Sendable {
     private var isReading = false
     /// Whether the read in flight began before the group was recovered or the node was fenced.
     private var isReadStale = false
-    /// The token epoch that the gateway was last told; nil after a recovery. Only tokens that were
-    /// signed for the group's present epoch are valid.
+    /// A token epoch is a number that goes into each token's signature, so that changing it
+    /// invalidates all tokens. This is the one that the gateway was last told; nil after a
+    /// recovery.
     private var epoch: TokenEpoch? = .first
     private var retryAt: Instant
-    /// How far the stream has come since it was interrupted last.
+    /// The log index that the stream has reached since it was last interrupted.
     private var streamed = LogIndex.zero
     private var acknowledgeAt: Instant
-    /// Whether the stream's next acknowledgement is due only because the interval has passed.
+    /// Whether the next acknowledgement is only the periodic one, and confirms no new revocation.
     private var isPeriodic = false
 
     init(of share: GroupShare, at now: Instant) {
@@ -104,7 +105,7 @@ struct RevocationList: Sendable {
         (known, epoch, isReadStale) = (.zero, nil, isReading)
     }
 
-    /// All tokens were voided, so the new token epoch must be read.
+    /// An operator has invalidated all tokens, so the new token epoch must be read.
     mutating func tokensVoided() { mustRead = true }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
@@ -130,7 +131,8 @@ struct RevocationList: Sendable {
 }
 
 extension MembershipAnswer {
-    /// A page of the list of revocations. Only the last page has a token epoch.
+    /// A page of the list of revocations. Only the last page has a token epoch. If its answer names
+    /// none, the epoch is `TokenEpoch.first`.
     public var revocationsPage: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
         if case .lastRevocations(let through, let epoch, let list) = self {
             return (through, list, epoch)

@@ -4,7 +4,9 @@ import SystemIO
 /// Lends clients' connections to other threads, the `ConnectionThreads`, which write to them or
 /// compute their TLS handshakes. Until a connection comes back, new bytes for it are held.
 extension NodeShell {
-    /// Writes to these clients. A few are written at once, since a hand-over would take longer.
+    /// Writes to these clients. If they are few, this thread does it, since a hand-over would take
+    /// longer. This thread writes to at most `socketCallsMaximum`, and leaves the rest to the next
+    /// loop iteration.
     func flush(clients: [ShellConnection]) {
         let handsOver =
             threads.isWorthHandingOver(writes: clients.count)

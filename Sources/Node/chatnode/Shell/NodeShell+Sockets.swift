@@ -11,9 +11,9 @@ import SystemIO
 extension NodeShell {
     // MARK: Reading
 
-    /// The most bytes of one read until the TLS handshake is over. This bounds what waits for the
-    /// handshake threads, and the plain text that they return, which is handled outside the time
-    /// budget for clients.
+    /// The most bytes of one read until the TLS handshake is over. This bounds the bytes that wait
+    /// for the handshake threads. It also bounds the plain text that they return, whose handling
+    /// does not count towards the time that a loop iteration may spend on clients.
     private static var handshakeReadBytes: Int { 4 << 10 }
 
     /// Handles the poll's report on a socket. A peer is read at once. A client is only added to the
@@ -32,9 +32,10 @@ extension NodeShell {
         if item.isReadable || item.isBroken { read(peer: connection) }
     }
 
-    /// Reads from a peer. While clients wait, peers get as much time as they do. With one read in
-    /// each loop iteration, a link would fall behind what the clients bring, and so would the
-    /// heartbeats on it.
+    /// Reads from a peer. While clients wait to be read, loop iterations are long. With only one
+    /// read in each, a peer's messages would pile up, and its heartbeats would be late. So this
+    /// reads on while the buffer comes back full, until the peers have had as much time as the
+    /// clients get.
     private func read(peer: ShellConnection) {
         while read(peer) == buffer.capacity, peer.phase == .open, !waiting.isEmpty {
             let now = SystemClock.instant()
@@ -195,8 +196,8 @@ extension NodeShell {
         updateInterest(of: connection)
     }
 
-    /// Tells the poll which events a connection waits for, and lists a client that has input to
-    /// read. Call it after each change of the connection's state.
+    /// Tells the poll which events a connection waits for, and adds a client with input to
+    /// `readyClients`. Call it after each change of the connection's state.
     func updateInterest(of connection: ShellConnection) {
         guard connection.phase != .closed else { return }
         if connection.needsListing {
@@ -220,6 +221,7 @@ extension NodeShell {
         guard let connection = connections[id] else { return }
         if connection.phase == .connecting { drop(connection) }
         guard connection.phase == .open else { return }
+        // To close a peer or a ZooKeeper client without ever answering is to refuse it.
         if connection.isUnwelcome, let end = delayOfRefusal() {
             counts.change(connection.port, of: connection.host, by: -1)
             return hold(connection, until: end)
@@ -238,7 +240,7 @@ extension NodeShell {
 
     /// Keeps a refused connection open until `end`, so that its client cannot come back at once.
     ///
-    /// - Precondition: the connection is in the poll, and does not count for its port.
+    /// - Precondition: the connection is in the poll, and `counts` does not include it.
     func hold(_ connection: ShellConnection, until end: Instant) {
         connection.phase = .refused
         counts.refused += 1

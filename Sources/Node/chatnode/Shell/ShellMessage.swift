@@ -5,7 +5,7 @@ import SystemIO
 
 /// What workers report to the node's thread.
 enum ShellMessage: Sendable {
-    /// The disk has carried out all directives up to this marker.
+    /// The disk has carried out the sequence of storage directives that this token identifies.
     case storageCompleted(StorageToken)
     case storageOutOfSpace(StorageToken)
     case storageFailed(String)
@@ -14,6 +14,7 @@ enum ShellMessage: Sendable {
     case workCompleted(WorkID, WorkResult)
     /// A thread that writes to clients or computes TLS handshakes gives their connections back.
     case connectionsReturned([ConnectionWorker.Outcome])
+    /// A password could not be hashed.
     case hashingFailed(WorkID, SystemCallFailure)
     /// The public keys of an issuer, which is an identity provider, could not be read.
     case keysUnread(issuer: String, reason: String)

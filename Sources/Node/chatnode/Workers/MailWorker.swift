@@ -2,8 +2,8 @@ import ClusterNode
 import Gateway
 import SystemIO
 
-/// The thread that starts a thread for each mail, so that a mail server that hangs costs only its
-/// mails. The node bounds their number, and does not wait for them when it stops.
+/// The thread that starts a thread for each mail, so that a mail server that hangs delays no other
+/// work. The node limits the number of mails in progress, and does not wait for them when it stops.
 final class MailWorker: ThreadBody {
     /// The file descriptors that this worker may need: one for its mailbox of tasks, and seven for
     /// each running mail and for an operator's test mail. The seven are two sockets, libcurl's

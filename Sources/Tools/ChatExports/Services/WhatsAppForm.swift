@@ -8,8 +8,8 @@ struct WhatsAppForm {
         let order: ExportOptions.DateOrder
         /// The dates in the order of the file, as days since 1970.
         var days: [Int] = []
-        /// Days in the future or before WhatsApp began. Their lines count as part of a message's
-        /// text.
+        /// Dates in the future or before WhatsApp began. A line with such a date does not begin a
+        /// message, but continues the text of the one before.
         var strays: [Int] = []
         var failure: (line: Int, ExportFailure)?
 
@@ -23,7 +23,9 @@ struct WhatsAppForm {
         /// other.
         func isBetter(than other: Reading) -> Bool {
             let (back, otherBack) = (min(stepsBack, 1), min(other.stepsBack, 1))
-            // Read with the year first, a day in the future often looks like a past one.
+            // With the year first, a date in the future often reads as a past one: 15/06/30 becomes
+            // 30 June 2015. So that reading beats one with impossible dates only if its span is
+            // shorter.
             if order == .ymd, span >= other.span, !other.strays.isEmpty { return false }
             return back <= otherBack && strays.count <= other.strays.count
                 && (back, strays.count) != (otherBack, other.strays.count)

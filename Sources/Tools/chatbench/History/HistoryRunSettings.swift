@@ -1,9 +1,9 @@
-/// The sizes and parts of `chatbench history`.
+/// Which measurements `chatbench history` makes, and with how much data.
 public struct HistoryRunSettings: Hashable, Sendable {
     public var messages = 20_000_000
     public var chats = 100_000
-    /// The length of each measurement of reading pages of messages. The sends before a replica
-    /// joins are measured for twice as long.
+    /// For how long reading pages of messages is measured. The measurement of `joinBytes` first
+    /// times normal sends for twice as long, as its baseline.
     public var seconds = 3
     /// Whether the run loads `messages`, reads them and restarts a node.
     public var measuresLoad = true

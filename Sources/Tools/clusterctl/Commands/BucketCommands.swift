@@ -71,8 +71,8 @@ struct BucketOnCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let calls = try BucketCalls(options)
-        // Test the nodes only if the cluster has no other bucket. Otherwise the cluster's refusal
-        // says more than a test would.
+        // Have each node try to access the bucket, but only if the cluster has no other bucket.
+        // Otherwise the cluster's refusal says more than such a test would.
         let present = try calls.status().address
         if present ?? order.address == order.address {
             let tests = try calls.testNodes(at: order.address)
