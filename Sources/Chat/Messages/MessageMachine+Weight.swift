@@ -1,12 +1,12 @@
 public import Base
 
-// Measures parts of a message group, so that a split can be planned.
+// Measures ranges of a message group's partitions, so that a split can be planned.
 
 extension MessageMachine {
     /// How large a group with only some of the partitions would be.
     public struct Weight: Sendable {
-        /// The size of its snapshot. Unflushed entries and attachment parts are left out, because a
-        /// flush removes them from the state without a split.
+        /// The size of its snapshot. Unflushed entries and attachment parts are left out, because
+        /// the next flush removes them from the state anyway.
         public let stateBytes: Int
         public let entriesCount: Int
         /// The size of the attachments on its disks.

@@ -28,7 +28,8 @@ public enum ChatClientReport: Hashable, Sendable {
     case disconnected(Disconnection)
     /// The connection ended. The client opens no other one.
     case stopped(Disconnection)
-    /// A quorum has stored the message. Reported once for each message, unless it is refused.
+    /// A majority of the replicas has stored the message. Reported once for each message, unless it
+    /// is refused.
     case acknowledged(ClientMessageID, chat: ChatID, SendReceipt)
     /// The cluster rejects the message for good. Reported instead of `acknowledged`.
     case refused(ClientMessageID, chat: ChatID, ErrorReport)

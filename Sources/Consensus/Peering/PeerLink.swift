@@ -1,8 +1,10 @@
 import Base
 
 /// A link: one of the two connections (channels) to one peer, with its state across reconnections.
+/// One channel carries Raft messages, and the other one requests, deliveries and snapshots.
 /// `greeting` is the handshake, in which the dialer sends a hello, gets a challenge, exchanges a
-/// large ping and pong, sends its proof of the cluster's secret and gets a welcome.
+/// ping and a pong, sends its proof of the cluster's secret and gets a welcome. The ping and the
+/// pong are large, to show that the path carries packets of full size.
 ///
 ///     idle ──dial──▶ dialing ──connected──▶ greeting ──welcomed──▶ open
 ///       ▲               │failed                │refused, late         │closed, stuck

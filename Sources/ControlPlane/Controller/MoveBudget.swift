@@ -5,9 +5,9 @@ import Settings
 ///
 /// A move counts for its target and for each running voter, since any voter may supply the data.
 struct MoveBudget {
-    /// Whether another necessary move may begin. `allowsBalance` says the same for an optional
-    /// move.
+    /// Whether another necessary move may begin.
     private(set) var allowsMove = true
+    /// Whether a move may begin that only evens out the load of the nodes.
     private(set) var allowsBalance = true
     private var busy: Set<NodeID> = []
 
@@ -15,7 +15,8 @@ struct MoveBudget {
 
     /// - Parameter moves: the nodes that take part in each running move.
     init(moves: [Set<NodeID>], nodesCount: Int, _ settings: ControllerSettings) {
-        // Both limits are multiplied by `scale`, so that a larger cluster runs more moves at once.
+        // The limits on both kinds of move grow with `scale`, so that a larger cluster runs more
+        // moves at once.
         let scale = max(1, nodesCount / settings.nodesPerMove)
         allowsMove = moves.count < settings.groupsMovingMaximum * scale
         allowsBalance = moves.count < scale

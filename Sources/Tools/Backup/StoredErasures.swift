@@ -9,7 +9,8 @@ public struct StoredErasures: Sendable {
     public private(set) var deletedAccounts: [UserID] = []
     public private(set) var erasedUsers: [UserID] = []
     /// The deleted messages, with `seq` 0 for a whole chat. Each was written no later than
-    /// `notAfter`, which tells it from a newer message that has its `seq` after a restore.
+    /// `notAfter`. After a restore, a new message can get the same `seq`. Its later time shows that
+    /// it is not the deleted one.
     public private(set) var messages: [(chat: ChatID, seq: SequenceNumber, notAfter: WallTime)] = []
 
     /// - Parameter state: the bytes of the group's `stateFile`.

@@ -60,7 +60,7 @@ public struct LoadSettings: Hashable, Sendable {
     public var audience = 0
     /// Length of each text, which is ASCII.
     public var textBytes = 100
-    /// Log-ins beside the messages.
+    /// The rate at which users log in while the messages are sent.
     public var logInsPerSecond = 0
     /// How many accounts `chatbench accounts` creates.
     public var accounts = 1_000_000
@@ -70,7 +70,8 @@ public struct LoadSettings: Hashable, Sendable {
     public var messages = 100_000
     /// The node that `chatbench crowd` kills.
     public var victim: NodeID?
-    /// The folder through which the processes of `chatbench crowd` wait for each other.
+    /// A folder that the processes of `chatbench crowd` share. Each marks there which step it has
+    /// reached, and waits for the others.
     public var meeting: String?
     public var receivers = Receivers.offline
     public var place = Place.home

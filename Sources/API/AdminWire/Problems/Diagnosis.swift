@@ -103,8 +103,8 @@ public struct Diagnosis {
             let worst = all.contains(where: \.isCritical) ? all.filter(\.isCritical) : all
             let symptom = worst.first(where: own.contains) ?? worst[0]
             var found = ofOneNode(code, symptom)
-            // A disk that is slow enough to cost leaderships is reported after the same short delay
-            // as a slow link.
+            // `milliseconds` is set if the disk is so slow that the node hands the groups that it
+            // leads to other nodes. That is reported after the same short delay as a slow link.
             if symptom.milliseconds != nil, symptom.seconds >= ProblemCode.linkSlow.delaySeconds {
                 found?.isPending = false
             }
@@ -131,7 +131,8 @@ public struct Diagnosis {
     }
 
     /// Nodes of another cluster with the same name. That is critical if the other cluster is older
-    /// and counts nodes of this one as its own: they have lost their data and formed a new cluster.
+    /// and says that nodes of this cluster belong to it. Those nodes have then lost their data, and
+    /// have formed this cluster anew.
     private var otherClusters: [Problem] {
         let claims = seen(.otherCluster).filter(\.isCritical).map(\.detail)
         return distinct(.otherCluster).map { problem in
@@ -244,7 +245,8 @@ public struct Diagnosis {
         return found
     }
 
-    /// The nodes that are not ready, unless another problem already gives the reason.
+    /// The nodes that are not ready, unless another problem already gives the reason: the node is
+    /// fenced, or has `obstacles`, which keep it out of groups until an operator acts.
     private var notReady: [Problem] {
         let fenced = seen(.nodeFenced).map(\.node)
         return nodes.filter {
@@ -252,8 +254,8 @@ public struct Diagnosis {
         }.map { problem(.nodeNotReady, "\($0.node) is \($0.state.rawValue)", on: $0.node) }
     }
 
-    /// What the nodes say in their own words, except about long-failing hooks, which `hookParked`
-    /// reports.
+    /// The warnings that the nodes have worded themselves, except those about long-failing hooks,
+    /// which `hookParked` reports.
     private var notices: [Problem] {
         let parked = seen(.hookParked).map(\.detail)
         return nodes.flatMap { node in
@@ -285,7 +287,8 @@ public struct Diagnosis {
 
     // MARK: Groups
 
-    /// Whether the group once had data, and now has none although all its possible voters answer.
+    /// Whether the group once had data, and now has none although all nodes that may have been its
+    /// voters answer.
     private func isLost(_ group: GroupSummary) -> Bool {
         guard group.replicas.allSatisfy(\.members.isEmpty),
             let planned = survey.groupsInTables?.first(where: { $0.group == group.group }),
@@ -296,9 +299,9 @@ public struct Diagnosis {
 
     private var lost: [Problem] {
         // A lost group usually dates from when it lost its leader. But if the coordination group
-        // has no leader either, empty nodes cannot learn that they were voters, and do not watch
-        // the lost group. The problem then dates from when the coordination group (`tree`) lost its
-        // leader.
+        // (`tree`) has no leader either, nodes that have lost their data cannot learn that they
+        // were voters, so none reports the lost group as leaderless. The problem then dates from
+        // when the coordination group lost its leader.
         let tree = groups.filter { $0.kind == .coordination && $0.leader == nil }.map(\.group)
         return groups.filter(isLost).map { group in
             var found = problem(
@@ -328,7 +331,8 @@ public struct Diagnosis {
         let stopped = groups.filter { $0.leader == nil && !isLost($0) }
         guard !stopped.isEmpty else { return [] }
         let ids = stopped.map(\.group)
-        // No node watches a group whose voters are all silent.
+        // If all voters of a group are silent, none reports since when it has had no leader. The
+        // problem then dates from when the last node fell silent.
         let isUnwatched = stopped.contains { answering($0) == 0 }
         let lost = isUnwatched ? survey.silent.compactMap { age(.nodeSilent, on: $0) }.min() : nil
         var found = problem(
@@ -421,9 +425,10 @@ public struct Diagnosis {
         }
     }
 
-    /// The moves, splits and removals of nodes that make no progress. All nodes watch each of them,
-    /// but only the receiver of a replica sees its bytes arrive. So the report with the most recent
-    /// progress counts.
+    /// The moves, splits and removals of nodes that make no progress. All nodes report on each of
+    /// them, but only the receiver of a replica sees its bytes arrive. So the report with the most
+    /// recent progress counts. A split is critical if the parent has ended and a successor has had
+    /// no leader yet.
     private var stuckChanges: [Problem] {
         var shown: [Symptom] = []
         for symptom in seen(.changeStuck).sorted(by: { $0.seconds < $1.seconds })
@@ -453,8 +458,9 @@ public struct Diagnosis {
         }
     }
 
-    /// Purges keep expired messages in groups whose time has jumped, because that time may be
-    /// wrong. This is one problem for all groups, since a jump of the clocks reaches them all.
+    /// If a group's time has jumped by over a day, its purges leave expired messages on disk,
+    /// because the new time may be wrong. This is one problem for all groups, since a jump of the
+    /// nodes' clocks affects them all.
     private var waitingPurges: [Problem] {
         let symptoms = seen(.purgeWaits)
         guard let detail = symptoms.map(\.detail).min() else { return [] }

@@ -1,8 +1,8 @@
 public import Base
 
 /// An entry that is a message with only a text, as nearly all entries are. It gives the same JSON
-/// as an `EntryFrame`, but faster: it reserves enough bytes once, and a `pen` then writes into
-/// them.
+/// as an `EntryFrame`, but faster: it reserves enough bytes once, and then fills them through a
+/// write cursor, the `pen`.
 public struct PlainEntry: Sendable {
     public var chat: ChatID
     public var seq: SequenceNumber

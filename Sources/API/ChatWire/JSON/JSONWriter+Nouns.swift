@@ -67,7 +67,8 @@ extension JSONWriter {
 }
 
 extension JSONWriter {
-    /// The last members of a page: the cursor of the next page, and whether there is none.
+    /// Writes the last members of a page: the `cursor` of the next page, and `done`, which is true
+    /// if there is no next page.
     mutating func endPage(cursor: String?) {
         member("cursor", ifAny: cursor)
         member("done", cursor == nil)

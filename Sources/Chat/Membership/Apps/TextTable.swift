@@ -74,7 +74,8 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         for place in 0..<rows.count { writer.write(rows[place].id, rows[place].text) }
     }
 
-    /// - Parameter next: the first id that is not given yet.
+    /// - Parameter next: the id that the next new user or chat will get. Each row must have a lower
+    ///   one.
     mutating func restore(from reader: inout ByteReader, below next: ID) throws(DecodeFailure) {
         let rowsCount = try reader.read(UInt32.self)
         // A row has at least 12 bytes, so a damaged count cannot reserve too much memory.

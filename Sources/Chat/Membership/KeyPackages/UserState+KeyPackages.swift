@@ -46,6 +46,7 @@ extension UserState {
         let shared = chats.lazy.filter(isListed)
         if claim.claimant.needsSharedChat, shared.isEmpty { return nil }
         let isFriend = self.friends.relations[claimant] == .friend
+        // A shared chat makes the claimant a contact, unless it is still a chat request.
         if isFriend || shared.contains(where: { self.settings[$0]?.request == nil }) {
             return .contact
         }
@@ -54,7 +55,7 @@ extension UserState {
         return self.privacy.choices.reach == .everybody && !hasDeclined ? .stranger : nil
     }
 
-    /// One package for each device that has not expired, except the claimant's own.
+    /// One package for each of the user's unexpired devices, except the device that asks.
     mutating func giveKeyPackages(
         of user: UserID, for claim: KeyPackageClaim, as standing: ClaimantStanding, at now: WallTime
     ) -> [GivenKeyPackage] {

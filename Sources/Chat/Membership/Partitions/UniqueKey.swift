@@ -38,7 +38,8 @@ struct UniqueKey: Hashable, Sendable {
         self.init(.pushToken, writer.take())
     }
 
-    /// All server keys share one partition, which can thus count them.
+    /// The partition that decides who has the key. All server keys go to the fixed partition
+    /// `moderation`, which can thus count them.
     var partition: PartitionID { kind == .serverKey ? .moderation : .inAccounts(key: bytes) }
 
     /// Nil unless this is the key of a push token.

@@ -6,9 +6,10 @@ internal import MessageWire
 /// such as a send, is neither accepted nor refused.
 ///
 /// - The place of each hold has a claim.
-/// - A claim with the time zero is **lapsed**: no accepted call has made it. Unless it has a hold,
-///   a claim for a new place can displace it. The leader's next check of claims removes it if its
-///   place does not use the attachment.
+/// - A claim with the time zero is **lapsed**: it was added only for a hold, and no accepted call
+///   has confirmed it. Once its place has no hold, a claim for a new place can displace it. The
+///   leader checks claims from time to time, and removes this one if its place does not use the
+///   attachment.
 struct AttachmentRecord: Sendable {
     struct Hold: Sendable {
         /// Identifies the call that has taken the hold.
@@ -17,8 +18,8 @@ struct AttachmentRecord: Sendable {
         let time: WallTime
     }
 
-    /// This bit in the count of claims says that `created` and the holds follow. A record from
-    /// format 2 thus keeps its bytes.
+    /// This bit in the encoded count of claims says that `created` and the holds follow. A record
+    /// without them is thus encoded exactly as in cluster format 2.
     private static let timesBit: UInt32 = 1 << 31
 
     let upload: Upload

@@ -18,14 +18,14 @@ struct AttachmentTable: Sendable {
     /// limits memory and the number of files.
     static let smallBytes = 64 << 10
     private static let smallPartsMaximum = 16
-    /// Each part counts this much more than its size towards the next flush, because it is a
-    /// separate file to write.
+    /// A flush is due when enough bytes have collected. Each part counts as this much more than its
+    /// size, because it is a separate file to write.
     private static let partOverheadBytes = 16 << 10
     /// How long a hold delays the release of an expired attachment. It is longer than a request may
     /// take by default.
     private static let holdSeconds = 15
-    /// This bit in the encoded count of `removed` says that a `BucketLedger` follows. A group
-    /// without a bucket thus keeps the bytes of format 4.
+    /// This bit in the encoded count of `removed` says that a `BucketLedger` follows. The table of
+    /// a group without a bucket is thus encoded exactly as in cluster format 4.
     private static let bucketBit: UInt32 = 1 << 31
 
     private(set) var records = AttachmentRecords()
@@ -37,7 +37,8 @@ struct AttachmentTable: Sendable {
     /// not contain it.
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
-    /// What the parts since the last flush count towards the next flush.
+    /// The size of the parts since the last flush, each with `partOverheadBytes`. It counts towards
+    /// the size at which the next flush is due.
     private(set) var openBytes = 0
     /// Boxed, so that a group without a bucket stays small.
     private var boxedBucket: Boxed<BucketLedger?> = Boxed(nil)
@@ -55,7 +56,8 @@ struct AttachmentTable: Sendable {
     /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     func isCold(_ part: AttachmentPart) -> Bool { bucket?.isCold(part) == true }
 
-    /// The share of `storedBytes` that only the bucket has.
+    /// The share of `storedBytes` that only the bucket has. It counts as 0 once the parts are being
+    /// fetched back to the disks, because the bucket is being turned off.
     var coldBytes: Int {
         guard let bucket, !bucket.isReturning else { return 0 }
         return storedBytes - bucket.localBytes
@@ -141,9 +143,9 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    /// Releases the claims of expired messages. It also releases the upload's own claim, which
-    /// would keep the attachment for a day. A place with a recent hold keeps its claim, because a
-    /// new message may be on its way there.
+    /// Releases the claims of expired messages. It also releases the claim `upload`, which by
+    /// default keeps a new attachment for a day, so that its owner has time to use it. A place with
+    /// a recent hold keeps its claim, because a new message may be on its way there.
     mutating func release(_ files: ExpiredFiles, flush: UInt64) {
         let end = files.order.through
         for claim in files.claims {

@@ -2,11 +2,12 @@ internal import Base
 
 /// Decides when the files of deleted attachments leave the disks.
 ///
-/// Removing files takes a flush and a whole snapshot, however small they are. So after such a flush
-/// the group pauses its removals for a time that grows with its state, and for a second at least. A
-/// purge ends the pause, and so does the erasure of a user with attachments. The pause depends only
-/// on the log, so all replicas remove the same files at the same flush. In a quiet group, the
-/// leader proposes `ExpiryCommand.tick`, which moves log time past the pause.
+/// A flush orders the removal of files, and they go only when a snapshot on disk includes that
+/// flush. So even a small removal costs a whole snapshot. After such a flush the group therefore
+/// pauses its removals for a time that grows with its state, and for a second at least. A purge
+/// ends the pause, and so does the erasure of a user with attachments. The pause depends only on
+/// the log, so all replicas remove the same files at the same flush. In a quiet group, the leader
+/// proposes `ExpiryCommand.tick`, which moves log time past the pause.
 extension MessageMachine {
     /// The pause lasts one second, plus the snapshot's size divided by this rate.
     private static let snapshotBytesPerSecond = 64 << 10

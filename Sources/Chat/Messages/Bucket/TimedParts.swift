@@ -1,7 +1,8 @@
 public import Base
 
-/// A sorted set of attachment parts, each with a time. The parts of each flush have their own
-/// array, so an insertion or a removal moves few elements.
+/// A sorted set of attachment parts, each with a time. `BucketLedger` has several such sets, and
+/// says what the time means in each. The parts of each flush have their own array, so an insertion
+/// or a removal moves few elements.
 public struct TimedParts: Equatable, Sendable {
     private var flushes = SortedMap<UInt64, SortedMap<AttachmentPart, WallTime>>()
     public private(set) var count = 0

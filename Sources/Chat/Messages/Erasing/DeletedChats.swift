@@ -3,9 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// A deleted chat keeps its record and the positions of its entries. Hooks may still have to process
-// its entries, its former members may report it, and the comparison with its membership group after
-// a recovery must find that it is deleted.
+// A deleted chat keeps its record, and its entries keep their `seq`. Hooks may still have to
+// process the entries, and former members may report the chat to the moderators. Also, after a
+// recovery the chats of the message group are compared with those of the membership groups, and
+// that comparison must find that this chat is deleted.
 
 extension ChatState {
     /// Ends all memberships, and drops the title, the settings and the pins. Call it before adding
@@ -58,9 +59,10 @@ extension ChatEntry {
 }
 
 extension MessageMachine {
-    /// Set if a purge has covered deleted chats, and the membership groups have not been told yet.
-    /// Their logs may still have the titles and `data` of these chats. The value is the last
-    /// purge's generation: the number of the flush that began it.
+    /// Set if a purge has been ordered to remove the content of deleted chats, and the membership
+    /// groups have not been told yet. They need to know, because their logs may still have the
+    /// titles and `data` of these chats. The value is the last purge's generation: the number of
+    /// the flush that began it.
     public var purgeOfDeletedChats: UInt64? {
         chats.erasures.hasPurgedChats ? chats.erasures.generation : nil
     }
@@ -74,8 +76,9 @@ extension MessageMachine {
         return slot
     }
 
-    /// Lists a chat that was just deleted for the next purge, and lists its claims for release. A
-    /// claim is the reference that keeps an attachment alive for a chat.
+    /// Records that the next purge must remove the content of a chat that was just deleted, and
+    /// that the chat's claims must be released. A claim is the reference that keeps an attachment
+    /// alive for a chat.
     ///
     /// - Parameter avatar: the chat's picture before the deletion.
     mutating func recordDeletion(of chat: ChatID, avatar: String?) {

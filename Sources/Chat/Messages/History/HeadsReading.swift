@@ -32,11 +32,12 @@ struct HeadsReading: EntryReading {
     let list: (chatsCount: Int, totals: PendingTotals)?
     /// The timeline to which `index` belongs, for the client's cursor.
     var timeline = TimelineID.unnamed
-    /// Whose list this is and when it was read. It is set if the list has rows that should be added
-    /// to `KeptLists`, the cache of chat lists.
+    /// Whose list this is, and the state of expiry with which it was read. It is set only if the
+    /// new rows should be added to `KeptLists`, the cache of chat lists.
     var keeper: (shown: ShownChats, expiry: Expiry)?
     /// The chats whose rows were not found in `KeptLists`.
     private var fresh: [ChatID] = []
+    /// Whether the query asks for rows with all their `RowDetails`.
     private(set) var hasWholeRows = false
     private var heads: [ChatHead] = []
     /// One source for each row of `heads` that is not complete yet, in the same order.
@@ -52,14 +53,15 @@ struct HeadsReading: EntryReading {
     /// worker thread does.
     var isQuick: Bool { true }
 
-    /// A copy that answers with `listIn`, which has all fields of a row.
+    /// A copy with `hasWholeRows`. It answers with `listIn`, the form of a list whose rows have all
+    /// their details.
     var withWholeRows: HeadsReading {
         var reading = self
         reading.hasWholeRows = true
         return reading
     }
 
-    /// Adds a row that an earlier answer has completed.
+    /// Adds a complete row from the cache `KeptLists`.
     mutating func add(kept head: ChatHead) { heads.append(head) }
 
     func isFresh(_ chat: ChatID) -> Bool { fresh.contains(chat) }

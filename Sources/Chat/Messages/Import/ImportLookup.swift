@@ -4,7 +4,7 @@ internal import MessageWire
 extension Findings {
     /// What flushed entries say about one entry of an import.
     struct Imported: Sendable {
-        /// The entry's position, if an earlier import has added it already.
+        /// The entry's `seq`, if an earlier import has added it already.
         var seq: SequenceNumber?
         /// The message that the entry refers to, as its thread or as the target of a reaction or
         /// pin, if that message is flushed.
@@ -31,10 +31,10 @@ struct ImportLookup: Sendable {
 
     let entries: [ImportedEntry]
     let history: ChatHistory
-    /// The chat's position at the last flush.
+    /// Where the chat's log ended at the last flush.
     let flushed: ChatPosition
-    /// Before format 3, where the chat's list of flushed edits, deletions and reactions ends. Nil
-    /// in later formats, which look these up separately.
+    /// Where the chat's list of flushed edits, deletions and reactions ends. Nil if the chat keeps
+    /// them in a tree, as it does since format 3. `AmendmentLookup` then reads them.
     let amendments: AmendmentPosition?
 
     var isNeeded: Bool {
@@ -48,8 +48,8 @@ struct ImportLookup: Sendable {
 
     func run(_ load: ChunkLoader) throws(FlushedPlace) -> [Findings.Imported] {
         var cursor = EntryCursor(history)
-        // `known` has the stored entries with the time `time`, and `next` is the position after
-        // them. The table is never iterated.
+        // `known` has the stored entries with the time `time`, and `next` is the `seq` after them.
+        // `known` is never iterated, so its random order cannot make replicas differ.
         var (time, next) = (WallTime(milliseconds: .min), UInt64(1))
         var known: [ClientMessageID: ChatEntry] = [:]
         var found: [Findings.Imported] = []
@@ -92,8 +92,8 @@ struct ImportLookup: Sendable {
 }
 
 extension ImportedEntry {
-    /// The client id is derived from the entry's id in the other system (`source`) and its time, so
-    /// a retried import is recognised like a retried message.
+    /// The client id is derived from the entry's time, and from its id in the system that it comes
+    /// from (`source`). So a retried import is recognised like a retried message.
     var key: MessageKey {
         let random = (XXH64.hash(source), XXH64.hash(source, seed: 1))
         return MessageKey(sender: from, id: ClientMessageID(time: time, random: random))

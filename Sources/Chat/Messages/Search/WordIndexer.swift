@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Extracts the words of messages and edits for the search indexes of history files.
+/// Extracts the words of messages and edits for the search indexes of history files. A *key* is a
+/// word packed into a number. A *chunk* is a few consecutive entries of one chat.
 struct WordIndexer: ChunkIndexer {
     /// Raise this version whenever the same text would get other keys, as after a change of
     /// `FoldedText`, which removes case and accents and separates the words.
@@ -17,13 +18,13 @@ struct WordIndexer: ChunkIndexer {
 
     var version: UInt32 { Self.fingerprint }
 
-    /// Passes the keys of a chunk's words to `visit`. The words of an edit come separately, with
-    /// the position of the edited message. Those of all messages come together, with nil.
+    /// Passes the keys of a chunk's words to `visit`. Each edit gets a call of its own, with the
+    /// `seq` of the edited message. The words of all messages come in one last call, with nil.
     mutating func readKeys(
         in chunk: EntryChunk, _ visit: ([IndexKey], SequenceNumber?) -> Void
     ) throws(DecodeFailure) {
-        // A chunk whose id is not its `storedChat` belongs to the chat's index of edits and
-        // reactions, which is not searched.
+        // History files store a chat's index of edits and reactions under a variant of the chat's
+        // id, which `storedChat` maps back to the real id. That index is not searched.
         guard chunk.chat == chunk.chat.storedChat else { return }
         var (scanner, keys) = (try ChunkScanner(chunk), [IndexKey]())
         keys.reserveCapacity(chunk.bytes.count / 4)

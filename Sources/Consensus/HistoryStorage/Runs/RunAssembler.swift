@@ -14,8 +14,10 @@ import LogStorage
 ///   from that copy, unless their checksum is wrong.
 /// - Otherwise a block begins with the chunks (stretches of one chat's entries) that other files of
 ///   this node have (its donors), and only its rest is fetched. If its checksum is wrong then, the
-///   chunks may be of another history or purge, and the whole block is fetched.
-/// - What was fetched whole and is wrong stays wanted, so that the next replica can supply it.
+///   whole block is fetched: a donor may be from before a recovery, a restore or a purge, and so
+///   have other bytes for the same entries.
+/// - A page or block that was fetched whole and has a wrong checksum stays in `wanted`, so that the
+///   next replica can supply it.
 ///
 /// These are the stages. In `directories`, the assembler gets the next few pages.
 ///
@@ -104,8 +106,9 @@ struct RunAssembler: Sendable {
     private var tail = Bytes()
     private(set) var verdict = Verdict.undecided
 
-    /// - Parameter obstacle: is asked for first, unless the donors have changed. So a block that
-    ///   all replicas have lost does not make each attempt write the blocks before it again.
+    /// - Parameter obstacle: the page or block at which the last attempt failed. It is asked for
+    ///   first, unless the donors have changed. If all replicas have lost it, this attempt then
+    ///   fails at once, and does not write all blocks before it again.
     init(_ file: RunFile, from offset: Int, donors: [Run], obstacle: Obstacle?, stepBytes: Int) {
         self.file = file
         self.offset = offset

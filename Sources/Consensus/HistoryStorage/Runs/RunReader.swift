@@ -38,8 +38,9 @@ struct RunReader: Sendable {
     /// The chunks of the block that has the entry.
     ///
     /// - Parameter runs: the group's history files. The first one that covers a flush is read.
-    /// - Parameter last: the entry that the same request found before, with a flush of the file
-    ///   that had it. The search for an earlier entry of that chat begins there.
+    /// - Parameter last: the entry that the same request found last, with one of the flushes in its
+    ///   file. This function updates it. If an earlier entry of that chat is wanted next, the
+    ///   search begins at that file and skips the newer ones.
     mutating func chunks(
         at place: FlushedPlace, after last: inout FlushedPlace?, in runs: [Run], cluster: UInt64,
         from files: some RunFiles

@@ -10,8 +10,10 @@ import Settings
 ///          └──────────│─┘                        │   another replica goes on with the same file
 ///                     └──────────────────────────┘
 ///
-/// If no replica supplies an intact copy, all are asked again for their damaged ones. Only then
-/// does a flush count as unsupplied.
+/// A replica *names* a file when it answers the first question. In the last step, `named`, the
+/// checked file gets its final name. If no replica supplies an intact copy, a second round asks all
+/// of them for their damaged copies, whose intact blocks may add up to a whole file. If that fails
+/// too, the flush is recorded as `unsupplied`, and the job goes on to the next missing one.
 ///
 /// A `RunAssembler` builds the file if some of its bytes can come from this node's own files
 /// (donors), or if the copies may be damaged. A *hole* is a range of flushes without an intact
@@ -32,7 +34,8 @@ extension HistoryStore {
         /// Whether this is the second round of questions, in which damaged copies will do too.
         var acceptsDamage = false
         var download: Download?
-        /// Where the last attempt to assemble each history file has ended.
+        /// For each history file, the page or block at which the last attempt to assemble it
+        /// failed.
         var obstacles: [RunAssembler.Obstacle] = []
 
         /// False for a late answer to an earlier question.
@@ -48,8 +51,9 @@ extension HistoryStore {
         let run: Run
         var output: RunOutput
         var source: NodeID?
-        /// Whether a replica has named the file since the awaited snapshot last changed. Only then
-        /// is it known to belong to that snapshot's history.
+        /// Whether the file is known to belong to the replica's history. Awaiting a new snapshot
+        /// can reset this until a replica names the file again, because that snapshot may be from
+        /// after a recovery, and have other entries in the same flushes.
         var isConfirmed = true
         /// This node's history files that have some of the same entries, which need not be fetched.
         var donors: [RunName] = []

@@ -8,8 +8,9 @@ extension HistoryStore {
         var output: RunOutput
         /// Nil while a worker has the flusher.
         var flusher: RunFlusher?
-        /// The packed state of each chat without the flushed entries, which the state machine takes
-        /// over when the file is durable. A worker makes it in the last step.
+        /// The state of each chat after the flush, in a compact form and without the flushed
+        /// entries. The state machine takes it over when the file is durable. A worker makes it in
+        /// the last step, so it is nil until then.
         var rows: (any Sendable)?
         /// The flush's attachment parts; nil once they are written.
         var parts: PartWriting?
@@ -107,9 +108,9 @@ extension HistoryStore {
             followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
         recordPurge(of: run.name.group, after: generation)
-        // Tidy up before reporting the flush. Files with messages that a recovery or a restore gave
-        // up must be gone before a snapshot covers their flushes, or the next start might trust
-        // them.
+        // `proceed` removes old files whose messages were dropped by a recovery or a restore. That
+        // must come before the flush is reported. Otherwise a snapshot could include flushes with
+        // the same numbers, and the next start might take the old files for valid ones.
         proceed(at: now)
         directives.append(.observe(.wrote(run)))
         directives.append(.flushed(run.name.group, run.name.last, rows: rows))

@@ -72,7 +72,9 @@ extension RaftInstance {
         bootstrapIfComplete(at: now, into: &directives)
     }
 
-    /// Writes the configuration as the first entry, in a term that no other node can lead.
+    /// Once all initial voters have answered, writes the configuration as the first entry. No other
+    /// node can lead its term, 1: a replica campaigns only after it has received a configuration,
+    /// and then for a later term.
     private mutating func bootstrapIfComplete(
         at now: Instant, into directives: inout [RaftDirective]
     ) {

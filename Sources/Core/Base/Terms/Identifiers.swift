@@ -21,7 +21,8 @@ public struct ShardID: Identifier {
     @inlinable public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
 
-/// One of the `Limits.partitionsCount` parts of every replicated state.
+/// One of the `Limits.partitionsCount` sets into which a hash divides all chats, or all accounts.
+/// Each message group or membership group stores a range of partitions.
 public struct PartitionID: Identifier {
     public static let symbol = "p"
     public let rawValue: UInt16

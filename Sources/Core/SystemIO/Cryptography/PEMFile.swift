@@ -45,7 +45,7 @@ struct PEMFile {
             throw TLSFailure(description: "\(failure): it has over \(Self.bytesMaximum) bytes")
         }
         blocks = try Self.blocks(in: bytes.filter { (1..<128).contains($0) }, failure: failure)
-        // DER begins with the tag of a sequence, and a length of several bytes or one.
+        // A file in DER begins with 0x30, the tag of an ASN.1 sequence.
         if blocks.isEmpty, bytes.first == 0x30 {
             throw TLSFailure(
                 description: "\(failure): it is binary (DER or PKCS #12): convert it with openssl")

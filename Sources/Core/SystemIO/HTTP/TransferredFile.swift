@@ -1,7 +1,7 @@
 import Base
 
-/// A file that a transfer sends or receives. Its errors are reported with `isLocal`, so they are
-/// not retried.
+/// A file that an HTTP transfer sends or receives. Its errors have `isLocal` set, which says that
+/// the fault is on this machine, so the transfer is not retried.
 final class TransferredFile {
     /// The size when the file was opened, plus what has been appended since.
     private(set) var byteCount = 0

@@ -22,8 +22,8 @@ struct CreateUser: Operation {
         errors: [.nameTaken])
     private let request: UserRequest
     private let password: NewPassword
-    /// Whether a server key registers the user. The key vouches for the e-mail address, while a
-    /// user who registers alone gets a code to confirm it.
+    /// Whether the app's server registers the user, with a server key. The app then vouches for the
+    /// e-mail address. Users who register themselves get a code to confirm it.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -90,8 +90,8 @@ struct EditProfile: Operation, ProvenOperation {
     static let contract = Contract(
         "editProfile", body: .profileRequest, answers: [204: .nothing], errors: [.wrongCredentials])
 
-    /// Verifies the password that a sensitive call may carry. `begin` runs after that, and `resume`
-    /// gets the later answers.
+    /// Verifies the user's password, if the request has one. The operation's own steps follow:
+    /// `begin` gives the first, and `resume` gets the answers.
     var check: ProofCheck
     private let user: UserID
     /// The new `data`, a JSON object that the app's server keeps on the account; nil once it is
@@ -192,7 +192,8 @@ struct DeleteUser: Operation, ProvenOperation {
     mutating func resume(_ answer: ClusterResponse) -> Step? {
         guard settlement == nil else { return settlement?.next(answer) ?? .end(.noContent) }
         if case .membership(.unfinished) = answer {
-            // The first command has already accepted the password and used up the one-time code.
+            // The first command has already accepted the password and used up the one-time code of
+            // the second factor. So the next ones are sent as `trusted`, which needs neither.
             return .ask(.decide(.access(.change(user, .account(.delete), by: .trusted))))
         }
         guard answer.endIfApplied != nil else { return nil }

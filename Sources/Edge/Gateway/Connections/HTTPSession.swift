@@ -30,7 +30,8 @@ struct HTTPSession: Sendable {
     /// routing and no check of its token.
     struct Call: Sendable {
         enum Target: Sendable {
-            /// The hot path: a message to this chat, which the gateway posts without an operation.
+            /// The hot path: a message to this chat. The gateway posts it directly, without the
+            /// general steps of an `Operation`.
             case messages(ChatID, from: DeviceID, idempotencyKey: Bytes)
             case operation(any Operation.Type, OperationRequest)
         }
@@ -136,7 +137,8 @@ struct HTTPSession: Sendable {
         return decoder.takeContinueExpectation() ? .sendContinue : .needsMore
     }
 
-    /// The call of the request before, if this one has the same head and the token is still valid.
+    /// The call of the previous request, if its token is still valid. Nil if this request has
+    /// another head, because `next` has then cleared the call.
     func repeatedCall(at now: WallTime, revocations: UInt64) -> Call? {
         guard let call, now < call.expires else { return nil }
         if isPlanted(.keyOutlivesRevocation) { return call }
@@ -169,7 +171,7 @@ struct HTTPSession: Sendable {
         return (method, keepsAlive, route)
     }
 
-    /// The bytes after the request that became a WebSocket.
+    /// The bytes that have arrived after the request that upgraded the connection to a WebSocket.
     mutating func takeRemainder() -> Bytes { decoder.takeRemainder() }
 
     func deadline(_ settings: GatewaySettings) -> Instant? {

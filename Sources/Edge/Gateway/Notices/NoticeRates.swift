@@ -11,10 +11,12 @@ package struct NoticeRates: Sendable {
     private static let networkRate: Rate = (burst: 20, seconds: 10)
 
     private let seed: UInt64
-    /// When each client's network, each user or each recipient may have a whole burst again.
+    /// A token bucket for each subject, which is a client's network, a user or a recipient. The
+    /// value is the time at which the bucket is full again, and the key is a hash of the subject.
     private var fullAt = ForgettingTable<Instant>(countMaximum: 100_000)
 
-    /// - Parameter seed: a secret, so that clients cannot choose where they are counted.
+    /// - Parameter seed: a secret for that hash, so that a client cannot choose a subject whose key
+    ///   collides with another subject's.
     package init(seed: UInt64) { self.seed = seed }
 
     /// Counts a request for a reset code, or returns the error for a network with too many.

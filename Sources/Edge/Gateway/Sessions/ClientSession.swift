@@ -17,8 +17,9 @@ struct ClientSession: Sendable {
     enum Push: Hashable, Sendable {
         /// `tail` is the encoded frame after its fields `op` and `push`, which all receivers share.
         case entry(chat: ChatID, seq: SequenceNumber, tail: Bytes)
-        /// Like `entry`, for an edit or an entry that expires. `PushedEntry` says when its text
-        /// becomes outdated. Indirect, so that pushes stay small.
+        /// Like `entry`, for an edit or an entry that expires. `PushedEntry` says which message's
+        /// text it carries and when that expires, so that a gap can replace an outdated push.
+        /// Indirect, so that pushes stay small.
         indirect case described(chat: ChatID, seq: SequenceNumber, tail: Bytes, PushedEntry)
         /// Tells the client to fetch the chat's entries up to `head`.
         case gap(chat: ChatID, head: SequenceNumber)
@@ -55,10 +56,12 @@ struct ClientSession: Sendable {
 
     let id: ClientSessionID
     let identity: Identity
-    /// The sequence number of the announcement that tells the other nodes of this user.
+    /// A node announces to the other nodes which users are connected to it, and numbers these
+    /// announcements. This is the number of the one for this session's user.
     let change: UInt64
-    /// Whether the session gets pushes yet. Until the other nodes know of the user, their streams
-    /// may leave out some of the user's entries.
+    /// Whether the session gets pushes yet. Until the other nodes have acknowledged that
+    /// announcement, they may leave some of the user's entries out of what they stream to this
+    /// node.
     private(set) var isReceiving = false
     /// The pushes that were sent and are not acknowledged yet.
     private(set) var sent = SentPushes()
@@ -134,6 +137,8 @@ struct ClientSession: Sendable {
         queuedBytes += Self.size(of: new)
     }
 
+    /// Replaces the chat's waiting entries by one gap, and returns how many they were. The gap
+    /// reaches to `head` or to the last of them, whichever is later.
     private mutating func enqueueGap(chat: ChatID, head: SequenceNumber) -> Int {
         let collapsed = removeEntries(of: chat)
         if gaps.update(chat, { $0 = max($0, max(head, collapsed.head)) }) == nil {

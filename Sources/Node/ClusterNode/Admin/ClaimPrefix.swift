@@ -13,8 +13,8 @@ struct ClaimPrefix: ResumedSteps {
     enum Phase {
         /// Reads the prefix's object `owner`.
         case reading
-        /// Checks that no enclosing prefix belongs to a cluster. Its operator might one day delete
-        /// it, and this prefix with it.
+        /// Checks that no enclosing prefix belongs to a cluster. That cluster's operator might one
+        /// day delete everything under the enclosing prefix, including this cluster's objects.
         case readingOuter(String)
         /// Checks that the prefix is empty. `wasUsed` says that this cluster has used it before.
         case listing(wasUsed: Bool)
@@ -55,8 +55,8 @@ struct ClaimPrefix: ResumedSteps {
         case (.reading, _):
             return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
         case (.listing(let wasUsed), .page(let objects, let next)):
-            // The objects that `OwnerClaim` writes are allowed: an interrupted order may have
-            // written them since `owner` was read.
+            // The objects that `OwnerClaim` writes are allowed: an earlier, interrupted attempt to
+            // claim the prefix may have written them since `owner` was read.
             guard objects.allSatisfy({ OwnerClaim.writes($0.key) }) else {
                 let reuse =
                     wasUsed ? ". If nothing is deleting its objects, you can add --reuse" : ""

@@ -4,13 +4,14 @@ import LogStorage
 /// Detects a hanging disk. It knows which jobs wait for the disk, and since when they have made no
 /// progress.
 ///
-/// - Only the oldest job of each kind is judged. No other job stands before it, so a thread is at
-///   work on it. A long queue is therefore no stall, but one reader that hangs among several is.
+/// - Only the oldest job of each kind (`DiskWork`) is timed. It waits for no other job, so a thread
+///   is at work on it. A long queue is therefore no stall. But a read that hangs is one, even while
+///   other threads complete later reads.
 /// - Large jobs report progress, so their size does not matter.
 /// - The watch counts its checks, one a second, instead of comparing times. A process that was
 ///   paused has missed only one check, and does not blame its disk.
 package struct DiskWatch: Sendable {
-    /// One job.
+    /// One job: a piece of work for the disk.
     private enum Piece: Hashable, Sendable {
         /// Storage directives, which end with this token.
         case steps(StorageToken)
@@ -52,8 +53,8 @@ package struct DiskWatch: Sendable {
         isStalled(.reading) || slowReads?.verdict.mayBeSlow == true
     }
 
-    /// Whether the idle readers should get a probe read, to see if a disk that has been slow still
-    /// is.
+    /// Whether a test read should find out if a disk that has been slow still is. That is needed
+    /// only while no other read is under way.
     package var wantsReadProbe: Bool {
         slowReads?.verdict.isClear == false && queues[DiskWork.reading.rawValue].pieces.isEmpty
     }

@@ -15,7 +15,8 @@ public import SystemIO
 ///
 /// - A token is completed only when all kept directives before it are done.
 /// - No file is written while a directive is kept. So a late removal never hits a newer file of the
-///   same name, and no snapshot becomes durable beside a history file that had to be removed first.
+///   same name. Nor is a snapshot written before an outdated history file is removed, which the
+///   next start could otherwise take for part of that snapshot.
 /// - Removals overtake what is kept, since they may free the space that it needs.
 public struct DiskBacklog {
     /// Carries out one directive.

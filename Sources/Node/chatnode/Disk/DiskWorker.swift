@@ -7,7 +7,8 @@ public import SystemIO
 public enum DiskReport: Hashable, Sendable {
     /// Everything before the token was carried out.
     case completed(StorageToken)
-    /// The disk had no space for the file before the token. It was given up in the middle.
+    /// The disk had no space for the file that the directives before the token write. The file is
+    /// left incomplete.
     case outOfSpace(StorageToken)
     /// A system call failed. The worker has stopped, and so must the node: what is on the disk is
     /// unknown until the next start reads it.
@@ -35,8 +36,9 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
         /// Stops the lane, as after any other failure. The log uses this, because its segments are
         /// written in advance and need no new space.
         case fail
-        /// Gives up the file that is being written, and reports its token. All other directives are
-        /// retried, with the next work and once a second; see `DiskBacklog`.
+        /// Gives up the file that is being written, and reports `outOfSpace` with its token. All
+        /// other directives are retried whenever new work arrives, and once a second; see
+        /// `DiskBacklog`.
         case skip
     }
 
@@ -54,7 +56,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
 
     /// - Parameter folder: the data directory; must exist.
     /// - Parameter reports: where tokens and failures go.
-    /// - Parameter progress: goes there too, at most twice a second, while the disk answers.
+    /// - Parameter progress: a sign of life, which is posted to `reports` at most twice a second
+    ///   while the worker gets work done. It lets the node tell a busy disk from a hanging one.
     public init(
         folder: Folder, onFullDisk fullDisk: FullDisk = .fail, reports: Mailbox<Message>,
         progress: Message? = nil
@@ -71,8 +74,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
         inbox.post(.perform(directives))
     }
 
-    /// Sets the folders of attachment parts for the directives that are queued afterwards: see
-    /// `DiskLane.keepParts(in:)`.
+    /// Sets whether new attachment parts go into subfolders or into the data directory itself. It
+    /// applies to the directives that are queued afterwards.
     func keepParts(in layout: DataFolder.Layout) { inbox.post(.keepParts(layout)) }
 
     /// Ends the thread after everything that is queued.
@@ -128,7 +131,8 @@ public struct DiskLane: ~Copyable {
     private static let batchBytesMaximum = 4 << 20
 
     private var folder: DataFolder
-    /// The subfolders whose names the next `synchronizeDirectory` must make durable too.
+    /// The subfolders in which files were created, renamed or removed. The next
+    /// `synchronizeDirectory` must sync them too.
     private var unsynced = Set<Folder>()
     /// The last file, kept open because the next batch is written to it as well.
     private var file: OpenFile?

@@ -3,11 +3,13 @@ public import LogStorage
 /// Why a backup cannot be added to an S3 bucket, or not be read from it. In a bucket, the
 /// successive backups of a cluster share one folder, and form a *series*.
 public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The bucket has a series or a backup with this time, which is not in the past.
+    /// The bucket has a series or a backup with this time, which is not before the new backup's.
+    /// The new backup would look older, and so be pruned first.
     case later(TimeName)
     /// Another backup of the cluster has begun.
     case superseded
-    /// No node confirms that this is the cluster's only backup.
+    /// No node confirms that this is the only backup that the cluster is running, so it may delete
+    /// no objects.
     case unconfirmed
     /// Another process has written a backup into the series that this backup began, or has reserved
     /// that series for its own cluster.

@@ -51,8 +51,9 @@ struct WhatsAppWriters {
             if WhatsAppMarks.isOwnDeletion(text) { exporter = name }
         }
         choose(from: candidates)
-        // With a wrong `--dates` or `--zone`, the newest messages seem to be in the future and
-        // would become one long text. Refuse the export instead.
+        // A line with an impossible time (a stray) is appended to the text of the message before
+        // it. With a wrong `--dates` or `--zone`, the newest messages seem to be in the future, and
+        // would all end up in one text. Refuse the export instead.
         if let stray = items.lastStrays.first(where: { names.contains($0.name) }) {
             throw stray.origin.failure(
                 "the time of this message lies in the future or before 2009; see --dates and --zone"
