@@ -8,8 +8,9 @@ public import MessageWire
 /// Large cases are indirect, because a request is copied several times on its way. `command` is
 /// not, so that a message needs no allocation.
 public enum ClusterRequest: Hashable, Sendable {
-    /// A command for the membership groups. It is answered when it is refused, or when the chat's
-    /// message group has applied the change too. So the reply is never `.pending`.
+    /// A command for the membership groups that may change a chat's members. It is answered when it
+    /// is refused, or when the chat's message group has applied the change too. So the reply is
+    /// never `MembershipReply.pending`, which would leave that wait to the caller.
     indirect case decide(MembershipCommand)
     /// A command for the membership groups that changes no chat's members. It is answered when it
     /// is committed.
@@ -50,7 +51,7 @@ public struct ListRequest: Hashable, Sendable {
     /// For each group, the log index after which changes are wanted. A group that is missing here
     /// counts from 0.
     public var since: [HeadsPosition]
-    /// Only chats below this place; nil for the first page.
+    /// Only chats that come after this place in the list, and so are older; nil for the first page.
     public var before: ListPlace?
     public var limit: Int
 
@@ -65,7 +66,7 @@ public struct ListRequest: Hashable, Sendable {
 /// The answer to a `ListRequest`.
 public struct ListedChats: Hashable, Sendable {
     public var user: UserID
-    /// How often the user's chat list has changed.
+    /// Counts the changes of the user's chat list in the membership group.
     public var stream: UInt64
     /// The position of each group that was asked.
     public var positions: [HeadsPosition]
@@ -87,12 +88,12 @@ public struct ListedChats: Hashable, Sendable {
     /// Whether the client must read everything again. That is so if its cursor is from before a
     /// restore or a recovery, or if the membership group no longer has all updates since.
     public var isOutdated = false
-    /// Nil if a group is missing.
+    /// The user's unread counts over all chats; nil if a group did not answer in time.
     public var totals: UnreadTotals?
     /// A count for each of the user's devices that has stored MLS key packages, with which others
     /// add it to end-to-end encrypted chats.
     public var keyPackages: [KeyPackageCount] = []
-    /// See `AccessStatus.version`.
+    /// Rises with each security event of the account, such as a log-in or a new password.
     public var accountVersion: UInt64 = 0
 
     public init(

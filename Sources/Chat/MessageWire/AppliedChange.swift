@@ -16,9 +16,9 @@ public enum AppliedChange: Hashable, Sendable {
     /// Some members' unread counts or read positions in a thread have changed.
     case threadChanged(ThreadUpdate)
     /// A deletion, an erasure or an edit of mentions may have lowered the unread counts of these
-    /// members. The marks name the members and their read positions, which have not moved. Nothing
-    /// is sent to devices. `author` has written the deleted or edited message, and is nil for an
-    /// erasure.
+    /// members. The marks name the members and their read positions, which have not moved. No frame
+    /// is sent for this effect: it serves to correct the badges of push notifications. `author` has
+    /// written the deleted or edited message, and is nil for an erasure.
     case retracted([Mark], author: UserID?)
     /// A member has written in a chat or read a group chat for the first time. If the chat was a
     /// chat request to this user, that accepts it.

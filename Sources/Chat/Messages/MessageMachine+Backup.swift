@@ -9,9 +9,9 @@ extension MessageMachine {
         chats.withChat(chat) { state, _ in state.membersVersion } ?? 0
     }
 
-    /// The flushes whose history file is not written yet, the oldest first. A flush also packs the
-    /// state of its chats into bytes. Only the first of these flushes can do that, because each
-    /// builds on the result of the previous one.
+    /// The flushes whose history file is not written yet, the oldest first. Each of them can make
+    /// its file. But only the first can also encode the state of its chats, as a flush otherwise
+    /// does, because that step builds on the result of the previous flush.
     public var unwrittenFlushes: [any PendingFlush] {
         chats.unwritten.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
@@ -20,8 +20,8 @@ extension MessageMachine {
     public func unwrittenBytes(of part: AttachmentPart) -> Bytes? { attachments.unwritten[part] }
 
     /// Visits the claims on this group's attachments. A claim is a reference that keeps an
-    /// attachment alive for a chat or a picture. The temporary holds of calls in progress are
-    /// covered too, since each has a claim.
+    /// attachment alive, for example for a chat's messages or as a user's picture. A running call
+    /// that is about to use an attachment has a claim on it too.
     public func forEachClaim(_ body: (AttachmentClaim) -> Void) {
         attachments.records.visitAll { id, record in
             for claim in record.claims { body(AttachmentClaim(id, for: claim.place)) }

@@ -3,7 +3,7 @@ import Base
 /// Names the files that a node has stopped using but must not delete yet, because they may have the
 /// last copy of some data. The names begin with `left-`, as in "left behind". There are two kinds:
 ///
-/// - The whole log that a node has abandoned (left) because its disk was rolled back.
+/// - The whole log that a node has abandoned (left) because its disk went back to an older copy.
 /// - Segments and snapshots that cannot be replayed because of damage.
 ///
 /// The node keeps them until it has new replicas of all its groups.
@@ -61,7 +61,7 @@ extension Recovery {
     /// Later starts find no damage, so a marker file tells them which segments to keep. The marker
     /// is added to `files` at once.
     ///
-    /// - Returns: what must be carried out before `directives`.
+    /// - Returns: the steps that create the marker. They must run before `Recovery.directives`.
     public mutating func keepSegmentsAfterDamage(in files: inout StoredFiles) -> [StorageDirective]
     {
         // The last old segment. The newest one was begun by this start.

@@ -36,12 +36,12 @@ public enum ReplicaDirective: Sendable {
     indirect case awaitRuns(through: HistoryFlush?, FlushedContents = FlushedContents())
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     indirect case encode(SnapshotPurpose, any MachineSnapshot)
-    /// A worker restores a received state; it comes back with `snapshotRestored`.
+    /// A worker decodes a received snapshot; the state comes back with `snapshotRestored`.
     indirect case restore(SnapshotPosition, any MachineRestoration)
     /// The group has ended in a split, and this replica has written all its history files.
     indirect case ended(GroupEnd)
-    /// This replica is an initial voter of a group that the split creates. A worker makes its
-    /// `SuccessorImage`, unless the node has had a replica of that group before.
+    /// This replica is an initial voter of a group that the split creates. A worker makes that
+    /// group's first state (`SuccessorImage`), unless the node has had a replica of it before.
     indirect case makeSuccessor(ReplicaGroupID, any MachineRestoration)
     /// A worker frees this value. Freeing a large state would stall the event loop.
     indirect case release(any Sendable)

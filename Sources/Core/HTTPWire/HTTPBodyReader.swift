@@ -77,6 +77,7 @@ struct HTTPBodyReader: Sendable {
             case .chunkSize, .chunk, .chunkEnd:
                 guard try stepChunk(from: &input) else { return nil }
             case .trailers(var trailers):
+                // Empty the state meanwhile, so that `trailers` is changed without a copy.
                 state = .chunkSize
                 let isComplete = try trailers.read(from: &input)
                 state = .trailers(trailers)
@@ -130,6 +131,7 @@ struct HTTPBodyReader: Sendable {
     private static func chunkSize(in line: Bytes) throws(HTTPFailure) -> Int {
         var (size, digits) = (0, 0)
         while digits < line.count, let value = HTTPGrammar.hexadecimalValue(line[digits]) {
+            // More digits could overflow `Int`.
             guard digits < 15 else { throw .malformed("chunk size") }
             size = size << 4 | Int(value)
             digits += 1

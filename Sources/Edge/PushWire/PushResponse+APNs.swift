@@ -26,6 +26,7 @@ extension PushResponse {
             case (_, "IdleTimeout"): .noticeFailed(retryAfter: wait())
             case (400, "BadDeviceToken"), (400, "DeviceTokenNotForTopic"): .tokenRefused
             case (_, "Forbidden"), (400, _), (404, _), (405, _), (413, _): .rejected
+            // The provider token is the credential with which the node signs in to APNs.
             case (_, "TooManyProviderTokenUpdates"):
                 .serviceFailed(retryAfter: wait(atLeast: .seconds(60)))
             case (429, _): .deviceFailed(retryAfter: retryAfter ?? Self.throttledWait)

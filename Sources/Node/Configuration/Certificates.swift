@@ -96,8 +96,9 @@ public struct Certificates: Sendable {
         }
     }
 
-    /// The authorities above the node's certificate, without those in its own file. If two have
-    /// signed the same certificate, the one that expires later counts.
+    /// The chain of authorities that have signed the node's certificate, up to the root, without
+    /// those in the certificate's own file. Of two authorities that have signed the same
+    /// certificate, it takes the one that expires later.
     public func authorities(for node: NodeConfiguration) -> [TLSCertificate] {
         guard case .success(let trust) = authority else { return [] }
         let shown = identity.certificates
@@ -120,7 +121,7 @@ public struct Certificates: Sendable {
 }
 
 extension NodeConfiguration {
-    /// The host of `clientURL`, if that is set.
+    /// The host in `publicURL`; nil if no such URL is set.
     fileprivate var publicHost: String? {
         guard let place = publicURL?.split(separator: "/").dropFirst().first else { return nil }
         return String(

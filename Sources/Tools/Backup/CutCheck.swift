@@ -14,7 +14,7 @@ import Replication
 /// of a chat's members has left the outbox, and the message group's state has only version 6,
 /// nothing would ever deliver version 7.
 ///
-/// It has only one state in memory at a time.
+/// The check has only one state in memory at a time.
 public struct CutCheck: Sendable {
     public struct Mismatch: Hashable, Sendable {
         public let chat: ChatID
@@ -56,8 +56,8 @@ public struct CutCheck: Sendable {
 
     public var usesBucket: Bool { !buckets.isEmpty }
 
-    /// - Parameter previous: the backup that the new one will replace. `add` refuses a state that
-    ///   does not continue it.
+    /// - Parameter previous: the backup that the new one will replace. `add` refuses a state
+    ///   whose history does not include the state in that backup.
     public init(of groups: BackupGroups, continuing previous: BackupManifest? = nil) {
         self.groups = groups
         self.previous = previous
@@ -99,8 +99,8 @@ public struct CutCheck: Sendable {
     }
 
     /// Why the added states may not join the series that ends with this backup; nil if they may. A
-    /// series is the successive backups of one cluster in a bucket, of which the older ones are
-    /// deleted.
+    /// series is the successive backups of one cluster in a bucket, in which each new backup may
+    /// delete older ones.
     ///
     /// A restored cluster continues the history of its backup. But it may be a test restore that
     /// runs beside the real cluster, whose backups it must not delete.
@@ -118,7 +118,8 @@ public struct CutCheck: Sendable {
         return nil
     }
 
-    /// Like `add`, for a group of an existing manifest. Returns the state's last flush.
+    /// Decodes the state of a group in an existing backup, and compares it with the states before
+    /// it, as `add` does. Returns the state's last flush.
     @discardableResult
     public mutating func open(
         _ group: BackupManifest.Group, state: Bytes

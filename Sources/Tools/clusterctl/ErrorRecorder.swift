@@ -26,8 +26,8 @@ struct ErrorRecorder<Output: Console>: Console {
     }
 
     /// Writes the last error as JSON. It writes nothing if the command printed no error, as when
-    /// `problems` exits with 1 for its result. The line goes to standard error, because scripts
-    /// take any JSON on standard output for a result.
+    /// `clusterctl problems` exits with 1 because it has found problems. The line goes to standard
+    /// error, because scripts take any JSON on standard output for a result.
     mutating func writeJSONError(endingWith status: ControlStatus) {
         guard let general = status.errorCode, let last else { return }
         let json: JSONValue = [

@@ -16,7 +16,7 @@ struct HelpText {
     /// list of all commands.
     func text(for path: [String]) -> String {
         let family = commands.filter { $0.path.starts(with: path) }
-        // Lists leave out the commands that another command replaces.
+        // A command that another one has replaced, such as `nodes`, still works but is not listed.
         let shown = family.filter { HelpTopics.replacement(of: $0) == nil }
         let parts =
             if path.isEmpty {

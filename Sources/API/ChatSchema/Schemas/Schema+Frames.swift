@@ -1,6 +1,6 @@
 import ChatWire
 
-// The schemas of the frames that clients send.
+// The schemas of the frames that clients send. A field whose name ends with `?` is optional.
 extension Schema {
     public static let clientFrame: Schema = union(
         "ClientFrame",
@@ -25,10 +25,11 @@ extension Schema {
             "receipts?": choice(ReceiptMode.self),
         ])
 
+    /// A numeric id may be negative, down to JavaScript's smallest safe integer.
     private static let frameID: Schema = union(
         "FrameID", [number(from: 1 - 1 << 53), text(bytes: 0...FrameID.textBytesMaximum)])
 
-    /// The members of all frames that add an entry to a chat.
+    /// The fields of all frames that add an entry to a chat.
     private static let posting: Schema = object(
         "Posting", ["id": frameID, "chat": id, "client_id": clientID])
 
@@ -109,14 +110,14 @@ extension Schema {
 
     private static let okFrame: Schema = object("OkFrame", ["op": word("ok"), "id": frameID])
 
-    /// The kinds of `ok`. They share their `op`, so each excludes the members that mark the others.
+    /// The kinds of `ok`. They share their `op`, so each excludes the fields that mark the others.
     private static let okFrames: [Schema] = [
         object("SendOk", extending: okFrame, sendReceipt, with: [:]),
         object("GetOk", extending: okFrame, entryPage, with: [:]),
         object("SyncOk", extending: okFrame, conversationPage, with: [:]),
         object("CallOk", extending: okFrame, with: ["status": number, "body?": anyJSON]),
         // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. This
-        // variant has no further members, so it fits every `ok` and must come last. Under the name
+        // variant has no further fields, so it fits every `ok` and must come last. Under the name
         // `OkFrame`, it would come before `SendOk` and `SyncOk`.
         okFrame.renamed("WatchOk"),
     ].map { $0.excluding(["seq", "entries", "chats", "status"]) }

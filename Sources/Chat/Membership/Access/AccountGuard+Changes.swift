@@ -8,6 +8,9 @@ internal import MembershipWire
 //
 // An outside identity is a user's id at an app's server or at an identity provider. It logs in with
 // a signed token, an assertion.
+//
+// A `mark` identifies the password's hash, and `codesEnded` is a counter whose rise invalidates all
+// mailed codes. A change carries the values that the node has checked, which must still be current.
 extension AccountGuard {
     /// Makes the change, and returns nil unless it is refused.
     ///
@@ -52,7 +55,8 @@ extension AccountGuard {
     }
 
     /// Passes the change on to the state machine. If the operator or a server key locks a user out,
-    /// the user's mailed codes and earlier assertions become invalid too.
+    /// for example by disabling the account, the user's mailed codes and earlier assertions become
+    /// invalid too.
     private mutating func pass(_ change: AccountCommand.Change, from caller: Caller)
         -> MembershipRefusal?
     {

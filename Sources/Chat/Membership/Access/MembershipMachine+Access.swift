@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// Runs the commands that log in to an account, or change who can log in. It finds the account, and
-// carries out what an `AccountGuard` decides.
+// Runs the commands that log in to an account, or change who can log in. The account's
+// `AccountGuard` checks each command, and the code here carries out what it decides.
 //
 // An identity is a user's id at an app or an identity provider, and an assertion is a signed token
 // with which that identity logs in. An `index` is a user's position in `users`. `living` returns
@@ -49,6 +49,7 @@ extension MembershipMachine {
                 }
                 guard holds(user) else { return .partition(.referred(Referral(id: user.rawValue))) }
             }
+            // Only an erasure also applies to a deleted account.
             guard let index = change == .account(.erase) ? index(of: user) : living(user) else {
                 return .refused(.notFound)
             }
@@ -58,8 +59,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Opens a log-in if `admit` returns `recorded`. Any other reply of `admit` is returned as it
-    /// is.
+    /// Opens a log-in if `admit` returns `recorded`, the reply for plain success. Any other reply
+    /// of `admit` is returned as it is.
     private mutating func logIn(
         _ user: UserID, on device: DeviceID?, _ terms: LogInTerms,
         using asserted: AssertedUser? = nil, into effects: inout [MembershipEffect],
@@ -74,8 +75,8 @@ extension MembershipMachine {
         }
         return decide(for: index, into: &effects) { account in
             if let asserted { account.use(asserted, for: opened.id) }
-            // Apps log in with an assertion at each start, so that is announced only for a new
-            // device.
+            // Tell the user of the new log-in. Apps log in with an assertion at each start, so such
+            // a log-in is announced only on a new device.
             if asserted == nil || !isKnown { account.announce(opened) }
             return .opened(opened)
         }
@@ -111,8 +112,8 @@ extension MembershipMachine {
     }
 
     /// Every change of an `AccountAccess` goes through here, which keeps `accessOwners` up to date.
-    /// It releases the identities and the address that the account loses. Those that it gains were
-    /// reserved before the command ran.
+    /// An identity or a confirmed address can belong to only one account. So those that the account
+    /// loses are released for others, and those that it gains were reserved before the command ran.
     private mutating func store(_ access: AccountAccess?, of index: Int) {
         let (before, after) = (users[index].access?.keys ?? [], access?.keys ?? [])
         users[index].access = access
@@ -139,6 +140,7 @@ extension MembershipMachine {
                 into: &effects)
         }
         store(nil, of: index)
+        // Stored replies may contain security notices with the user's name and addresses.
         trails.dropNotices(of: user)
     }
 }

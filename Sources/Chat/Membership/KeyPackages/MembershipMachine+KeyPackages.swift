@@ -10,7 +10,7 @@ internal import Settings
 // in `users` or in `chats`.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
-        // Snapshots of format 1 cannot hold key packages.
+        // Snapshots of format 1 cannot hold key packages, so write the newer version from now on.
         version = MembershipSnapshot.accountsVersion
         switch command {
         case .store(let user, let logIn, let oneTime, let lastResort, let label):
@@ -48,8 +48,8 @@ extension MembershipMachine {
 
     // MARK: Claims
 
-    /// A claimant who may not have the packages gets none, and so cannot tell a block from an empty
-    /// stock.
+    /// A claimant who may not have the packages gets none, and no error. So the claimant cannot
+    /// tell whether the user has blocked them or has no packages left.
     private mutating func giveKeyPackages(of index: Int, for claim: KeyPackageClaim)
         -> [GivenKeyPackage]
     {
@@ -59,11 +59,12 @@ extension MembershipMachine {
         return users[index].giveKeyPackages(of: owner, for: claim, as: standing, at: now)
     }
 
-    /// Whether the claimant is a contact or a stranger to the user; nil if the claimant may not
-    /// have the user's packages.
+    /// Whether the claimant is a contact (a friend, or a member of a chat that the user has
+    /// accepted) or a stranger to the user; nil if the claimant may not have the user's packages.
     private func standing(of claim: KeyPackageClaim, with index: Int) -> ClaimantStanding? {
         let claimant = claim.claimant.user
         guard claimant != user(at: index) else { return .contact }
+        // If another membership group has the claimant's account, the claim carries their chats.
         let chats = self.index(of: claimant).map { users[$0].chats } ?? claim.claimant.chats ?? []
         let asks = claim.needsConsent && needsConsent(index, from: claimant)
         return users[index].standing(of: claim, in: chats, needsConsent: asks, at: applied.time)

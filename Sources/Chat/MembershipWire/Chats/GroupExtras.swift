@@ -38,8 +38,8 @@ public struct GroupExtras: Sendable {
     public var settings = GroupSettings()
     /// When each of the banned users was banned. None of them is a member.
     public var bans = UserTimes()
-    /// A silence forbids a member to write. This table says when each silence ends, for ordinary
-    /// members and for users who have left while they were silenced.
+    /// When each silence ends. A silence forbids a member to write. Admins and owners have none,
+    /// and a user who leaves the chat keeps it.
     public var silences = UserTimes()
     /// The oldest first. Invites that have expired or are used up stay until the next invite is
     /// created.

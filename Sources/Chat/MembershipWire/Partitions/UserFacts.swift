@@ -20,7 +20,7 @@ public struct UserQuestion: Hashable, Sendable, ByteCodable {
 /// The answer to a `UserQuestion`. A command carries one for each user of another membership group,
 /// so all replicas decide by the same facts. The facts are not locked, and may have changed since.
 public struct UserFacts: Hashable, Sendable, ByteCodable {
-    /// The facts that are true or false.
+    /// The facts that are true or false, as flags. They have nothing to do with read marks.
     public struct Marks: OptionSet, Hashable, Sendable, ByteCodable {
         public static let exists = Marks(rawValue: 1)
         /// The account exists and is not deleted.
@@ -67,8 +67,8 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
         hasDeclined(at: now) ? .notAllowed : refusalOfRequest
     }
 
-    /// Why the user cannot get one more chat; nil if the user can. `isAsked` says whether the chat
-    /// may be a chat request.
+    /// Why the user cannot get one more chat; nil if the user can. `isAsked` says that the chat
+    /// comes from another user, so that it may be a chat request.
     public func refusal(asked isAsked: Bool, at now: WallTime) -> MembershipRefusal? {
         if isAsked, needsConsent { return refusalOfRequest(at: now) }
         return marks.contains(.fullOfChats) ? .limitReached : nil

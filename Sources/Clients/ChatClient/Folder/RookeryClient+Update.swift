@@ -2,6 +2,9 @@ import ClientCore
 
 // Keeps the offline store in `ClientOptions.folder` up to date. It fetches what pushed frames do
 // not bring: the rows of the chat list, missed entries, and messages that were changed.
+//
+// `beginFetch` makes the cache remember what is pushed during a fetch, to apply it again after the
+// fetch's answer, which may be older. `ending` is set once the client has ended.
 extension RookeryClient {
     /// The least time between two updates. Each fetch opens a connection, so a busy chat must not
     /// cause one for each entry.
@@ -25,7 +28,7 @@ extension RookeryClient {
     /// Checks that the folder belongs to this cluster. It may have the files of another cluster,
     /// where the same ids meant other people. Clients are told no cluster id, so this sends the
     /// stored cursor. A cluster answers another cluster's cursor with `reset`, which means that all
-    /// stored data is void. Unsent messages are then held back.
+    /// stored data is void. Unsent messages then wait until the app calls `retry` or `discard`.
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
         guard let cursor = cache.list.cursor else { return }
         let page = try await changedChats(since: cursor)
@@ -96,7 +99,8 @@ extension RookeryClient {
         cache.beginFetch()
         do throws(ChatClientFailure) {
             var page = try await entries(of: chat, limit: limit)
-            // If the short page does not join up with the stored messages, fetch a full one.
+            // If only the missing entries were fetched, and they do not join up with the stored
+            // messages, fetch as many as a stored history can have.
             if limit < StoredHistory.entriesMaximum,
                 cache.histories[chat]?.isContinued(by: page) != true
             {

@@ -10,9 +10,10 @@ public struct HTTPTransfer: Sendable {
     public enum Version: Sendable {
         /// HTTP/2 if an `https` server offers it, otherwise HTTP/1.1.
         case negotiated
-        /// Also for `http`, with prior knowledge (RFC 9113 §3.3).
+        /// HTTP/2 also for an `http` URL, without negotiation ("prior knowledge", RFC 9113 §3.3).
         case http2
-        /// Each transfer has a connection to itself while it runs, and never waits for a stream.
+        /// HTTP/1.1. A running transfer has a connection to itself, so it never waits for a free
+        /// HTTP/2 stream.
         case http1
     }
 

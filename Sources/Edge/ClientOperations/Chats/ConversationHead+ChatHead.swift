@@ -36,7 +36,8 @@ extension ConversationHead {
         preview = news.preview.map { .message(EntryFrame(listing: $0, chat: chat)) } ?? .nothing
     }
 
-    /// Adds the user's own settings, and takes out the messages that the user has cleared.
+    /// Adds the user's own settings. It takes out the messages that the user has hidden from their
+    /// own view by clearing the chat.
     mutating func apply(_ own: ChatSettings, to row: ChatHead) {
         settings = ConversationSettings(own)
         if row.hasLostAcceptance(own) { settings.requestedBy = nil }
@@ -51,8 +52,9 @@ extension ConversationHead {
 }
 
 extension ChatHead {
-    /// Whether the user has accepted a chat request by acting in the chat, but the membership group
-    /// still lists the request as open. A leader's crash can lose that update.
+    /// Whether the user has accepted a chat request by writing in the chat or reading the group
+    /// chat, but the membership group still has the request as open. A leader's crash can keep the
+    /// membership group from being told.
     func hasLostAcceptance(_ settings: ChatSettings) -> Bool {
         settings.request?.isDeclined == false && details?.hasAnswered == true
     }

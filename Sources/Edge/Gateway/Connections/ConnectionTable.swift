@@ -70,8 +70,9 @@ struct ConnectionTable: Sendable {
         if sent != nil { Self.emit(bytes, to: connection, &polls, into: &directives) }
     }
 
-    /// Sends the output of this iteration of the event loop, except for entries that can share a
-    /// later write.
+    /// Sends the output of this iteration of the event loop. If many connections have output, chat
+    /// entries for a socket that was written a moment ago wait briefly, to share one write with
+    /// later entries.
     mutating func flushWritten(
         at now: Instant, _ polls: inout PollTable, into directives: inout [GatewayDirective]
     ) {

@@ -55,8 +55,8 @@ extension GatewayInstance {
         let call = exchanges.update(connection) {
             $0.repeatedCall(at: time, revocations: revocations)
         }
-        // The request has the same head as the previous one, so it needs no routing and no check of
-        // its token.
+        // There is a call if the request has the same head as the previous one, and no token was
+        // revoked since. It then needs no routing and no check of its token.
         if let call = call ?? nil {
             if let result = start(call, request.body, for: context) {
                 answer(exchange, result, on: connection)
@@ -121,6 +121,7 @@ extension GatewayInstance {
     )
         -> Result<(MessageDraft, hasID: Bool), ErrorReport>
     {
+        // The fast path, for a body with little more than a text and its `client_id`.
         if let draft = MessageDraft.plain(in: bytes) { return .success((draft, true)) }
         var body = RequestBody.document(bytes)
         let ignored = body.ignoredFieldsOfMessage()
@@ -128,6 +129,8 @@ extension GatewayInstance {
         return body.decode(KeyDraft.self).map { ($0.draft, $0.hasID) }
     }
 
+    /// Posts a message that has no `client_id`. It gets one that is derived from `key`, the
+    /// request's `Idempotency-Key`, or else a random one.
     @inline(never) private mutating func post(
         withoutID post: Post, key: Bytes, for context: RequestContext
     ) -> OperationResult? {
@@ -175,8 +178,9 @@ extension GatewayInstance {
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
-            // If this call revokes tokens, it may be a retry whose first attempt has revoked this
-            // one. Then `holdBack` delays the refusal until all nodes know of that revocation.
+            // If this call revokes tokens, it may be a retry whose first attempt has revoked the
+            // request's own token. Then `holdBack` delays the refusal until all nodes know of that
+            // revocation.
             guard error == .tokenRevoked, found.type.revokesTokens else { return .refused(error) }
             var context = context
             let user = request.bearerToken.flatMap(TokenSigner.uncheckedUser)
@@ -256,7 +260,8 @@ extension GatewayInstance {
         answer(exchange, with: response, on: connection)
     }
 
-    /// The usual response on a connection that stays open. Its head is always the same.
+    /// The fast path for a successful response on a connection that stays open. `head` is
+    /// precomputed, and lacks only the headers that differ between responses.
     private mutating func answerAsUsual(
         _ exchange: UInt64, _ response: (status: Int, head: Bytes, body: Bytes),
         on connection: ConnectionID

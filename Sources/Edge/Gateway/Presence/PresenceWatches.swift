@@ -7,7 +7,8 @@ import ChatWire
 ///                   ▲                │no answer         │a friendship or a block changes
 ///                   └────────────────┴──────────────────┘
 ///
-/// A session is told nothing until the membership group has said whom its user may see.
+/// A session is told nothing until the membership group has said whom its user may see. A session
+/// is *due* when it has something to do and its `pausedUntil` has passed.
 struct PresenceWatches: Sendable {
     enum Step: Sendable {
         /// Ask which of these users the session may see, and report to `checked`.
@@ -28,7 +29,9 @@ struct PresenceWatches: Sendable {
         /// Whether the next frame is the first after `watch`, which lists everybody, changed or
         /// not.
         var isNew = true
+        /// The latest presence of each user who may have changed since the last frame.
         var changes: SortedMap<UserID, Presence> = SortedMap()
+        /// No frame is sent and no check begins before this time.
         var pausedUntil: Instant
     }
 
@@ -49,6 +52,8 @@ struct PresenceWatches: Sendable {
         var watch = Watch(pausedUntil: watches[connection]?.pausedUntil ?? now)
         watch.wanted = Set(users).sorted()
         let shown = watches[connection]?.shown
+        // Remember whom the client shows as online, so that `checked` reports them as offline if
+        // the session may no longer see them.
         for user in watch.wanted where shown?[user] == .online { watch.shown[user] = .online }
         watch.isAsked = watches[connection]?.isAsked ?? false
         watches[connection] = watch
@@ -83,6 +88,8 @@ struct PresenceWatches: Sendable {
         guard var watch = watches[connection] else { return }
         defer { schedule(connection) }
         watch.isAsked = false
+        // With `needsCheck`, the watched users or the session's rights have changed since the
+        // question, so the answer may be outdated.
         guard let visible, !watch.needsCheck else {
             watch.needsCheck = true
             watch.pausedUntil = now + Self.interval
@@ -127,7 +134,8 @@ struct PresenceWatches: Sendable {
         deadlines.popDue(atNanoseconds: now.nanoseconds)
     }
 
-    /// The session's socket takes nothing now. Its changes wait.
+    /// The session cannot be sent a frame now, as when its socket has too many unsent bytes. Its
+    /// changes wait.
     mutating func postpone(_ connection: ConnectionID, at now: Instant) {
         watches.update(connection) { $0.pausedUntil = now + Self.interval }
         schedule(connection)

@@ -49,6 +49,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
         if case .failure = found { return [AdminDirective(failing: found)] }
         if var access {
             access.isVersioned = access.isVersioned || lifecycle.isVersioned
+            // Also report the attachment parts whose objects this node has found missing or wrong.
             let probed = node.bucketMaintenance.read { $0.reports }.map(\.failedPart)
             access.failedParts = (probed + [node.history.partLostByBucket]).compactMap(\.self)
             return [respond(access)]
@@ -131,8 +132,8 @@ private struct SurveyBucket: AdminSteps {
     }
 
     /// A refusal if some voter has no room for the attachments that it must fetch back from the
-    /// bucket. Groups that are already leaving the bucket do not count: an earlier order has found
-    /// room for them, and their files may have taken it by now.
+    /// bucket. Groups that are already leaving the bucket do not count: an earlier `bucket off` has
+    /// found room for them, and their files may have taken it by now.
     private func lackOfRoom(on node: borrowing NodeInstance) -> AdminDirective? {
         var needed = SortedMap<NodeID, UInt64>()
         for group in found where !group.isLeaving {
@@ -155,8 +156,9 @@ private struct SurveyBucket: AdminSteps {
 }
 
 extension AdminDirective {
-    /// Sends a bucket command to all message groups. Every order visits them in the same sequence.
-    /// So if two orders name different addresses, the later one fails at the first group.
+    /// Sends a bucket command to all message groups, always in the same sequence. So if two
+    /// operators turn the bucket on with different addresses, the later call fails at the first
+    /// group.
     static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
         .run(
             TellEveryGroup(

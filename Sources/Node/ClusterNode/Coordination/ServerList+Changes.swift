@@ -14,8 +14,9 @@ extension ServerList {
         for member in configuration.members {
             guard let node = nodes[UInt32(member.node.rawValue)] else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
-            // ZooKeeper's parser demands two different ports. Elections have no port of their own
-            // here, so the second is 0.
+            // ZooKeeper's parser demands a host and two different ports. So a node without an
+            // address gets a placeholder. The second port is for elections, which have no port of
+            // their own here, so it is 0.
             let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
             let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""
             let number = UInt32(member.node.rawValue)

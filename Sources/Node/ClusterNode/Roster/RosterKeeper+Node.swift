@@ -15,6 +15,8 @@ extension RosterKeeper {
         self.init(
             of: plan.node, NodeRegistration(of: plan, incarnation: incarnation),
             fileNodes: plan.nodes, seeds: plan.seeds, saved: saved, clusterID: clusterID, at: now)
+        // The operator's `--keep-log` can also name the nonce of a new cluster's id. That cluster
+        // then keeps serving, although an older cluster claims its nodes.
         keptNonce = plan.keptLog
     }
 }

@@ -3,9 +3,9 @@ import Controller
 import Coordination
 import ZooKeeperWire
 
-/// The groups, and the records in the node list, that a change of the tree may affect. A node reads
-/// only those again, so that a registration, or a leader's write of its voters, does not make it
-/// read all tables.
+/// The replica groups, and the records in the node list, that a change of the tree may affect. A
+/// node reads only those again. So it need not read all tables whenever a node registers as
+/// running, or a leader reports its group's voters.
 enum TableScope: Hashable, Sendable {
     case all
     /// Both lists are ascending, and may be empty.
@@ -32,7 +32,8 @@ enum TableScope: Hashable, Sendable {
                     records.insert(node)
                 }
             } else if path == RookeryPaths.root || path.parent == RookeryPaths.root {
-                // The direct children of `/rookery` include the maps, the format and the settings.
+                // The direct children of `/rookery` include the partition maps, the format and the
+                // settings.
                 concernsAll = true
             }
         }

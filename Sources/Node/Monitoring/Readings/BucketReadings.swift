@@ -9,9 +9,11 @@ import Replication
 
 /// What a node knows of the S3 bucket for old attachments.
 struct BucketReadings: Sendable {
+    /// A failure is critical if the bucket has lost the only copy of a part, or is going to.
     typealias Failure = (cause: String, since: Instant, isCritical: Bool)
 
-    /// The node's groups with a bucket, except those that another node leads.
+    /// The node's message groups that use a bucket. A group that another node leads is left to that
+    /// node's report.
     let groups: [BucketStatus.Group]
     /// The oldest critical failure, or else the oldest failure. One is enough, because the groups'
     /// failures mostly have the same cause.

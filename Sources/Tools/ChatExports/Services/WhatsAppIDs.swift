@@ -1,8 +1,8 @@
 extension OldChat {
     static let whatsAppPrefix = "whatsapp:"
 
-    /// The chat's external id, which a repeated import recognizes it by, with a number that tells
-    /// it from other chats with the same id. Number 1 gives the id unchanged.
+    /// The external id for the chat with this number, among several chats that have the same id.
+    /// Number 1 gives the id unchanged. A repeated import recognizes a chat by its external id.
     public func external(number: Int) -> String {
         number == 1 ? external : "\(external)/\(number)".fittingID
     }
@@ -20,7 +20,7 @@ extension OldHistory {
     /// one message to both (a broadcast), their ids are equal, so this gives the second chat an id
     /// of its own.
     func separateBroadcast(_ chat: inout OldChat) {
-        // In JSON lines, a direct chat has no title, so its members identify it.
+        // In a JSON Lines file, a direct chat has no title, so its members identify it.
         func name(_ chat: OldChat) -> String {
             chat.title ?? (chat.isDirect ? chat.members.sorted().joined(separator: "+") : "")
         }

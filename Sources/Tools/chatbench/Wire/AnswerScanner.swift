@@ -23,7 +23,7 @@ public struct AnswerScanner: Sendable {
         case notPlain
     }
 
-    /// The head of a response to a message is shorter than this.
+    /// The head of a response to a message is shorter than this, and so is its body.
     private static let headBytesMaximum = 4 << 10
 
     private var arrived = ArrivedBytes()

@@ -49,8 +49,8 @@ struct BackupSession {
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
-    /// The right to change the backup's bucket, which lasts while the nodes confirm the last
-    /// capture's backup id.
+    /// This backup's right to change its bucket, which two backups must not do at once. It lasts
+    /// while the nodes confirm that no other backup has begun since the last capture.
     var lease: BackupLease { BackupLease(of: number, at: nodes, endpoints) }
 
     var hasLostNode: Bool { !failures.isEmpty }
@@ -90,8 +90,9 @@ struct BackupSession {
             let missing = newest.firstIndex { $0 == nil }
             if let groups, missing == nil {
                 captured = groups
-                // A node that captures `g1` ends its own hold at once. So if two nodes have
-                // captured `g1`, the first of them has ended its hold too early.
+                // The counts differ if two nodes have captured the same group. A node that captures
+                // `g1` ends its own hold at once, so the first of two would have ended it too
+                // early.
                 wasHeldEverywhere = wasHeld && absentNodes.isEmpty && sources.count == ids.count
                 return (groups, newest.compactMap(\.self))
             }
@@ -221,7 +222,7 @@ struct BackupSession {
         return found
     }
 
-    /// The body of a node's answer. Asks again while the node says "later".
+    /// The body of a node's answer. Asks again while the node answers that it is not ready yet.
     mutating func read(
         _ step: BackupRequest.Step, from node: NodeConfiguration
     ) throws(ControlFailure) -> Result<Bytes, AdminCallFailure> {
@@ -248,7 +249,7 @@ struct BackupSession {
         }
     }
 
-    /// The body of a node's answer; nil for "later".
+    /// The body of a node's answer; nil if the node is not ready yet and wants to be asked again.
     mutating func ask(
         _ step: BackupRequest.Step, of node: NodeConfiguration
     ) throws(ControlFailure) -> Result<Bytes?, AdminCallFailure> {

@@ -39,19 +39,19 @@ struct RunChoice {
     /// The last flush of the captured state.
     private var flush: HistoryFlush { history.flush }
     private var earlier: [Run]
-    /// The files that nodes have listed, each with its best holder.
+    /// The files that nodes have reported to have, each with its best holder.
     private var named: [Run: Holder] = [:]
     /// The files that could not be obtained, and why.
     private var failures: [Run: String] = [:]
 
-    /// - Parameter earlier: the history files of the backup that the cluster continues.
+    /// - Parameter earlier: the history files of the previous backup, which this one may reuse.
     init(of history: KnownHistory, earlier: [Run]) {
         self.history = history
         self.earlier = earlier.filter { history.scope.includes($0.name) }
         distrustEarlier(ifAgainst: flush)
     }
 
-    /// Records that a node has listed this file.
+    /// Records that a node has reported this file. If its copy is damaged, `holder` is `folder`.
     mutating func add(_ run: Run, at holder: Holder) {
         // Only the source's files show which flushes belong to the history. Another node may still
         // have a replica from before a recovery.
@@ -82,9 +82,9 @@ struct RunChoice {
         }
     }
 
-    /// Whether the file fits the captured state. A file that was purged after the capture does not,
-    /// because the state does not know that purge. A file's `generation` is the number of the flush
-    /// at which its last purge was ordered.
+    /// Whether the file belongs to the history of the captured state. A file from a purge that was
+    /// ordered after the capture does not. A file's `generation` is the number of the flush at
+    /// which its last purge was ordered.
     private func fits(_ name: RunName) -> Bool {
         history.verdict(on: name) == .belongs && name.generation <= flush.number
     }

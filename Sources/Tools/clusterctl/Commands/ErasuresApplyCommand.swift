@@ -68,6 +68,7 @@ struct ErasuresApplyCommand: Command {
         // Purge even if nothing is new, because an earlier call may have stopped before its purge.
         if isAccepted { _ = try Self.ask(AdminRoutes.purge(), endpoints, "the purge") }
         summarize(file, counts, options, &console)
+        // `pending` counts the erasures that a run without `--accept-loss` has only shown.
         guard counts[.pending] == nil else {
             throw .bad("nothing was erased: add --accept-loss if these are the right ones")
         }
@@ -86,8 +87,8 @@ struct ErasuresApplyCommand: Command {
                 "\(path) is of the cluster \"\(Table.printable(file.cluster))\", and the"
                     + " configuration has cluster: \"\(cluster)\"")
         }
-        // Refuse an id that the list lacks. It is probably mistyped, and the intended account or
-        // chat would be erased.
+        // Refuse an id in `--except` that the file lacks. It is probably mistyped, and the account
+        // or chat that was to be spared would be erased.
         var (users, chats) = (sparedUsers, sparedChats)
         for erasure in file.erasures {
             switch erasure {

@@ -5,8 +5,8 @@ import SystemIO
 /// Prints a user's data as JSON lines, for `clusterctl user export`. It reads the client API as
 /// that user, one page at a time, and keeps only the fields that `ExportedFields` lists.
 struct UserExport {
-    /// The account's log-ins and identities, as the operator sees them. The user's own list leaves
-    /// out the ids of apps and imports.
+    /// The account's log-ins and outside identities, as the operator sees them. The client API
+    /// would hide the ids that an app's server or an import has given the account.
     typealias Access = (logIns: LogInStatusList, identities: IdentityList)
 
     private let folder: Folder?
@@ -87,9 +87,9 @@ struct UserExport {
 
     // MARK: Chats and entries
 
-    /// Prints the user's chats. A chat list leaves out the chats of a group that does not answer,
-    /// and those that move to its top while it is read. So a second list is read from its cursor,
-    /// to get the chats that have moved.
+    /// Prints the user's chats. The pages of a chat list leave out the chats of a group that does
+    /// not answer, and those that move to its top while it is read. So after the last page, a
+    /// second pass from that page's cursor gets the chats that have moved.
     private mutating func writeChats(to console: inout some Console) throws(ControlFailure) {
         var (cursor, listsCount) = ("", 0)
         while listsCount < 2 {
