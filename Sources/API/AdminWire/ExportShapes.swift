@@ -50,7 +50,8 @@ public struct EntriesCursor: AdminShape {
         json.member("group", numbered: group)
         if let partition { json.member("partition", Int64(partition.rawValue)) }
         if let chat { json.member("chat", named: chat) }
-        // A string, because the `seq` that marks the end of a chat is too large for a JSON number.
+        // A string, because `UInt64.max`, which stands for the end of a chat, is too large for a
+        // JSON number.
         json.member("seq", String(seq.rawValue))
     }
 

@@ -5,7 +5,8 @@ public import ChatTypes
 public enum MessageAnswer: Hashable, Sendable {
     /// `head` is the `seq` of the chat's newest entry.
     case page(entries: [EncodedEntry], head: SequenceNumber)
-    /// Answers the query `heads` with the rows of the named chats, as of log index `index`.
+    /// Answers the query `heads` with the chat list's rows for the requested chats, as of log index
+    /// `index`.
     case heads(index: LogIndex, [ChatHead])
     /// `version` counts the changes of the chat's members and settings.
     case members(version: UInt64, [ChatMember])
@@ -25,7 +26,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case updates([ChatUpdate], isDone: Bool)
     /// The members who get a transient notice, such as typing. Ascending.
     case recipients([UserID])
-    /// The first entry that the user may read, and the chat's digest before it.
+    /// The first entry that the user may read, and the running hash (digest) of the chat's log
+    /// before it.
     case start(SequenceNumber, digestBefore: UInt64)
     /// Answers `search`.
     case found(SearchPage)
@@ -33,8 +35,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case totals([UnreadTotals])
     /// The entries that a hook has not processed yet.
     case backlog([ChatSpan])
-    /// The entries of the spans, in the order of the query. The answer may stop before the end of
-    /// the query.
+    /// The entries in the requested ranges (`ChatSpan`), in the order of the query. The answer may
+    /// stop before the end of the query.
     case entries([FoundEntry])
     /// The members who may need a notification, each with an unread message.
     case unread([UnreadMessage])
@@ -110,7 +112,7 @@ public struct ChatDescription: Hashable, Sendable {
     public var title: String
     public var head: SequenceNumber
     public var ord: UInt64
-    /// The digest of the entry at `head`.
+    /// The running hash of the chat's log up to `head`.
     public var digest: UInt64
     public var membersVersion: UInt64
     public var members: [ChatMember]

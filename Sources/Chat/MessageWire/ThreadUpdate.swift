@@ -32,7 +32,7 @@ public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
     public var thread: SequenceNumber?
     /// True if the members have read something, and false if the thread itself has changed.
     public var isAfterReading: Bool
-    /// Ascending.
+    /// Ascending by user.
     public var members: [Member]
 
     public init(chat: ChatID, thread: SequenceNumber?, isAfterReading: Bool, members: [Member]) {

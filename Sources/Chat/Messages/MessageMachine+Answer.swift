@@ -2,8 +2,10 @@ public import Base
 internal import ChatTypes
 public import MessageWire
 
-// Answers queries. A query that reads entries becomes an `EntryReading`, which a worker can run.
-// The user's rights are checked when that reading is made.
+// Answers queries. A query that reads entries becomes a *reading* (`EntryReading`): a prepared
+// read, which a worker thread can run. The user's rights are checked when the reading is created.
+// The queries whose names begin with `shown` leave out what the user has hidden: cleared messages,
+// and those of blocked senders.
 extension MessageMachine {
     enum Response {
         case now(MessageAnswer)
@@ -42,8 +44,9 @@ extension MessageMachine {
         }
     }
 
-    /// Only notifications ask for these totals, and put them on the app's icon. So the counted
-    /// chats are recorded in `badges`, for later corrections.
+    /// Answers with users' unread totals. Only push notifications ask for them, to set the badge.
+    /// So the counted chats are recorded in `badges`: when one of them changes, the badge may need
+    /// a correction.
     private mutating func serve(totalsOf users: [ShownChats]) -> MachineResponse {
         let reading = totals(of: users)
         for (shown, totals) in zip(users, reading.users) where badges.count < Self.badgesMaximum {
@@ -197,8 +200,8 @@ extension MessageMachine {
         var reading = PageReading(
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
-        // Threads are stored in the chat's tree of edits and reactions, so a chat without that tree
-        // has none.
+        // The tree that indexes a chat's edits and reactions also indexes its threads. So a chat
+        // without that tree has no threads.
         if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {

@@ -3,7 +3,8 @@ import ClientCore
 // Typing indicators, and signals, which carry app-defined data. The cluster does not store them,
 // and without a connection they are dropped.
 extension RookeryClient {
-    /// The notices from now on. The sequence ends and throws like `events`.
+    /// The notices from now on, such as other users' typing indicators and signals. The sequence
+    /// ends and throws like `events`.
     public func notices() -> AsyncThrowingStream<ChatNotice, any Error> { noticeSubscribers.add() }
 
     /// Tells the chat's members whether the user is typing. Repeat it with `true` every 3 seconds

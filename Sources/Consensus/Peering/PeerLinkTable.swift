@@ -13,7 +13,7 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         /// The link's channel; nil unless the link is open.
         let openChannel: PeerChannel?
         let deadline: Instant?
-        /// The peer's process; nil unless the link is open.
+        /// The incarnation of the peer; nil unless the link is open.
         let process: Incarnation?
         /// Nil unless this is an open bulk link with unsent bytes.
         let backlogBytes: Int?
@@ -97,8 +97,8 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         if new.backlogBytes != old.backlogBytes { bulkBacklogs[new.peer] = new.backlogBytes }
         let (before, deadline) = (old.deadline, new.deadline)
         guard deadline != before else { return }
-        // All links are checked together and in order, so the next link usually still has the old
-        // deadline. That saves the search for the earliest one.
+        // The periodic checks of all open links are due at the same time, and run in order. So the
+        // next link usually still has the old deadline. That saves the search for the earliest one.
         let isShared = index + 1 < summaries.count && summaries[index + 1].deadline == before
         nextDeadline =
             before == nextDeadline && !isShared

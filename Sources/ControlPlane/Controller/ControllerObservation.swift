@@ -7,9 +7,10 @@ public enum ControllerObservation: Hashable, Sendable {
     case undecodable(ZnodePath, DecodeFailure)
     /// A znode that was `undecodable` can be decoded again.
     case readable(ZnodePath)
+    /// The coordination group has rejected a change that the controller proposed for this reason.
     case refused(ControllerChange.Reason, ZooKeeperError)
-    /// The node connected and disconnected too often. It gets no more arcs or replicas until it has
-    /// stayed for `flapDelay`.
+    /// The node connected and disconnected too often. It gets no more arcs of the ring and no more
+    /// replicas until it has stayed connected for `flapDelay`.
     case flapping(NodeID)
     /// The group has lost so many voters that it cannot replace them.
     case withoutQuorum(ReplicaGroupID)

@@ -3,8 +3,9 @@ public import Base
 /// The nodes from which this node has heard lately that have the same cluster name and secret, but
 /// another cluster id. They are reported as the problem `other_cluster`.
 public struct OtherClusters: Sendable {
-    /// Says that the other cluster lists this node as its own. That happens if nodes have lost
-    /// their disks and have created a new cluster.
+    /// Says that this node is also on the other cluster's node list, and that the other cluster is
+    /// not known to be younger. That happens if nodes have lost their disks and have created a new
+    /// cluster.
     public enum Claim: Hashable, Sendable {
         case ofOlderCluster
         /// The other node has not said when its cluster was created.
@@ -40,8 +41,9 @@ public struct OtherClusters: Sendable {
     private var sightings: [(sighting: Sighting, at: Instant)] = []
 
     mutating func record(_ sighting: Sighting, at now: Instant) {
-        // The same node also calls its seeds, the addresses that it has for joining a cluster.
-        // Those calls carry no claim. They must not replace a sighting that has one.
+        // The other node also connects to its seeds, the addresses that it has for joining a
+        // cluster. A sighting from such a connection has no `Claim`, and must not replace a
+        // sighting that has one.
         let isClaimed = recent(at: now).contains {
             $0.address == sighting.address && $0.claim != nil
         }

@@ -28,6 +28,8 @@ public struct ObjectCall: Sendable {
             }
     }
 
+    /// - Parameter answer: the response's body. It is nil if a read finds no object, or if
+    ///   `writeIfAbsent` finds one.
     public func result(of answer: Result<[UInt8]?, BucketFailure>) -> ObjectResult {
         do throws(BucketFailure) {
             let body = try answer.get()

@@ -11,8 +11,9 @@ public import Settings
 ///     group ──▶ HookReader ──events──▶ HookQueue ──requests──▶ hook or service
 ///                    ▲─────────fates────────┘
 ///
-/// Each hook or service is a **destination**, and has readers for each group. A reader makes
-/// events, and later learns the **fate** of each: it is done, or must be read and sent again.
+/// Each hook or service is a **destination**, and has readers for each group. A reader turns what
+/// is new in its group into events. It later learns the **fate** of each event: the event is done,
+/// or must be read and sent again.
 public struct HookDispatcher: Sendable {
     public enum Directive: Sendable {
         /// Send this request to a replica group, and pass the answer to `handle`.
@@ -89,7 +90,8 @@ public struct HookDispatcher: Sendable {
     /// In a large cluster, nodes delay queries that are not urgent, to send them together with
     /// other traffic. This is the longest such delay, or zero.
     public var queryDeferral: Duration = .zero
-    /// The message groups in which this node has seen a position for each of the `entryReaders`.
+    /// The message groups that are known to store a position for each of the `entryReaders`, so
+    /// that the node need not register new hooks there.
     public var preparedGroups = SortedMap<ReplicaGroupID, Bool>()
 
     public init(_ hooks: [HookSettings], push: PushSettings) {
@@ -109,7 +111,8 @@ public struct HookDispatcher: Sendable {
         return queryDeferral > .zero
     }
 
-    /// The names under which a message group keeps the positions of the hooks that take entries.
+    /// The names under which a message group stores the positions of the hooks that get chat
+    /// entries.
     public func entryReaders(of group: ReplicaGroupID) -> [Bytes] {
         destinations.flatMap { Self.readers(of: group, for: $0) }
             .compactMap { ($0 as? EntryReader)?.backlog?.name }
@@ -126,7 +129,8 @@ public struct HookDispatcher: Sendable {
         destinations.compactMap { $0.service(at: now) }
     }
 
-    /// Where the readers of a hook or a service keep their positions.
+    /// For each reader of this hook or service that has a position: the group that stores the
+    /// position, and the name under which it does.
     public func positions(of name: String) -> [(group: ReplicaGroupID, reader: Bytes)] {
         running.filter { destinations[$0.destination].name == name }
             .compactMap(\.reader.backlog).map { ($0.group, $0.name) }
@@ -158,8 +162,8 @@ public struct HookDispatcher: Sendable {
         }
     }
 
-    /// Records which chats the group has counted in users' badges. Call it before passing on the
-    /// changes that the group has applied after that count.
+    /// Records which chats the group has counted in users' badges, the unread totals on the app's
+    /// icon. Call it before passing on the changes that the group has applied after that count.
     public mutating func record(_ badges: [BadgeShare], in group: ReplicaGroupID) {
         guard !badges.isEmpty else { return }
         for index in running.indices where running[index].group == group {
@@ -167,6 +171,7 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Takes a change of an account that may need a push notification, such as a friend request.
     /// Call it on each replica of the group. Followers keep the news in case they become leader.
     public mutating func record(_ news: AccountNews, in group: ReplicaGroupID, at now: Moment) {
         guard !isEmpty, !RecentAccountNews.isReplay(news, at: now.wall) else { return }
@@ -362,6 +367,9 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Takes the app's own ids of users and chats, which a hook wants in its events. The events
+    /// that have waited for them go into the hook's only queue, or are read again if the look-up
+    /// has failed.
     private mutating func takeExternalIDs(
         _ answer: ClusterResponse, for destination: Int, at now: Instant
     ) {

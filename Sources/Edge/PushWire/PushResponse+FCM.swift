@@ -75,11 +75,13 @@ extension PushResponse {
             (1...Self.accessTokenBytesMaximum).contains(text.utf8.count),
             text.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
         else { return nil }
+        // Assume an hour if no lifetime is stated, and do not believe one of over 12 hours.
         let seconds = body?["expires_in"]?.integer ?? 3600
         return FCMAccessToken(text: text, lifetime: .seconds(min(max(1, seconds), 12 * 3600)))
     }
 
-    /// The answer for the notices that waited for an access token, if this response grants none.
+    /// The answer for the push notifications that waited for an access token, if this response
+    /// grants none.
     public var accessRefusal: PushAnswer {
         var refusal = answer(
             .serviceFailed(retryAfter: wait(atLeast: Self.fcmWaitMinimum)),

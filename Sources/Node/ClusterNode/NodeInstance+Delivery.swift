@@ -91,14 +91,14 @@ extension NodeInstance {
 
     // MARK: Revocations
 
-    /// Whether the node is registered, serves the cluster's format, and has read a list of revoked
-    /// tokens. Otherwise it rejects clients.
+    /// Whether the node is not fenced, can serve in the cluster's format, and has read a list of
+    /// revoked tokens. Otherwise it rejects clients.
     public var acceptsClients: Bool {
         !isFenced && tables.isServed && revocations.mayServe
     }
 
-    /// Tells the gateway whether to reject all clients, and for which partitions of accounts the
-    /// revocations are still unread.
+    /// Tells the gateway whether to reject all clients, and which partitions of accounts it must
+    /// not serve yet, because this node has not read their revoked tokens.
     mutating func fenceGateway(at moment: Moment) {
         let (isFenced, unread) = (!acceptsClients, revocations.unread)
         if !isFenced { hasServed = true }
@@ -144,7 +144,8 @@ extension NodeInstance {
             isDeferrable: isPeriodic && isLarge)
     }
 
-    /// Answers the calls whose revocations are known on all registered nodes.
+    /// A call that revokes tokens waits until all nodes that are registered as running know of the
+    /// revocation. This answers the calls for which they do.
     mutating func settleRevocations(at moment: Moment) {
         guard revocations.hasCalls else { return }
         revocations.settle(

@@ -2,9 +2,9 @@ import Base
 import HistoryStorage
 public import LogStorage
 
-/// An operator can accept that a backup lacks history files (runs) and attachment parts. The states
-/// still need these files, so a restored cluster reports them as lost, and takes a copy if one
-/// turns up.
+/// An operator can accept that a backup lacks history files (runs) and attachment parts. The
+/// groups' states in the backup still refer to these files. So a restored cluster reports them as
+/// lost, and uses a copy if one turns up.
 extension BackupManifest {
     public var hasLosses: Bool {
         groups.contains { !$0.lostFlushes.isEmpty || !$0.lostParts.isEmpty }

@@ -1,11 +1,12 @@
 public import Base
 
-/// Nodes compare their clocks over open links only. But a clock that is years off makes its node
-/// refuse all certificates, so that node has no links, and blames the certificates. So the program
-/// that collects the reports also compares the clocks.
+/// Finds wrong clocks. Nodes compare their clocks themselves, but only over open connections. A
+/// clock that is years off makes its node refuse all TLS certificates, so that node has no
+/// connections, and blames the certificates. So the program that collects the nodes' status reports
+/// also compares the clocks.
 extension ClusterSurvey {
     /// A clock that is off by no more than this is not reported: the nodes' times are in whole
-    /// seconds, and so small an error closes no link.
+    /// seconds, and so small an error breaks no connection.
     private static let clockErrorMillisecondsMaximum: Int64 = 5_000
     /// If a node's clock is ahead by this much or more, its reports of expiring certificates are
     /// dropped. A clock that is less far ahead makes such a report only a little early.

@@ -28,6 +28,8 @@ public struct OpenAPIDocument {
 
     public init(_ calls: [DescribedCall], sections: [String: Section]) {
         self.sections = sections
+        // The answers of these calls get the member `ignored`, which lists the fields of the
+        // request that have not taken effect.
         for call in calls where call.namesIgnoredFields {
             for (_, answer) in call.contract.answers where answer != .nothing {
                 schemas.answersToChanges.insert(answer.asObject.name)
@@ -76,6 +78,7 @@ public struct OpenAPIDocument {
             operation.set("description", to: .text(rows.count > 1 ? text(of: rows) : section.text))
         }
         if !call.needsToken {
+            // `[]` says that the call takes no token, and `[:]` makes the token optional.
             operation.set("security", to: call.right == nil ? [] : [[:], ["bearer": []]])
         }
         operation.set("parameters", to: .array(parameters(of: rows)))

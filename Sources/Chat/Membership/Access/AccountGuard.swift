@@ -43,14 +43,17 @@ struct AccountGuard: Sendable {
         (self.user, devices, self.now) = (user, state.devices, now)
         (name, isDisabled) = (state.name, state.isDisabled)
         // An account that has had no `AccessCommand` uses its `email` as the recovery address, as
-        // formats before 4 did.
+        // formats before 4 did. The address is `vouched`: it gets reset codes without a
+        // confirmation.
         access = state.access ?? AccountAccess(recovery: RecoveryAddress(state.email, .vouched))
         (hash, email, displayName, self.app) = (state.hash, state.email, state.displayName, app)
     }
 
     // MARK: Log-ins
 
-    /// Returns `recorded` if the log-in may begin. The operator needs no second factor.
+    /// Checks a log-in with a password, and returns `recorded` if it may begin. The node has
+    /// verified the password, and `proof.mark` identifies the hash that it used, which must still
+    /// be the account's. The operator needs no second factor.
     mutating func admit(_ proof: PasswordProof, isOperator: Bool) -> MembershipReply {
         guard !isDisabled else { return .refused(.disabled) }
         guard proof.mark == PasswordMark(hash) else { return .refused(.wrongPassword) }
@@ -99,7 +102,8 @@ struct AccountGuard: Sendable {
         return apply(change, by: caller)
     }
 
-    /// Nil if the caller has proof. This uses up the caller's one-time code, if it is needed.
+    /// Nil if the caller needs no proof (a `trusted` one, such as the operator) or has it. This
+    /// uses up the caller's one-time code, if it is needed.
     mutating func refusalOfProof(from caller: Caller) -> MembershipRefusal? {
         guard let id = caller.logIn, devices.logIn(id)?.isFresh(at: now) != true else { return nil }
         if isPlanted(.refreshedLogInIsProof), caller.proof == nil { return nil }

@@ -32,8 +32,8 @@ struct AppState: Sendable {
     private var userData = TextTable<UserID>()
     /// The accounts of server keys, ascending. An account stays a bot when its keys are revoked.
     var bots: [UserID] = []
-    /// The server keys, the oldest first. Some may be revoked already: a key is valid only while
-    /// its bot has the key's device.
+    /// The server keys, the oldest first. Some may be revoked already: each key is also stored as a
+    /// device of its bot, and is valid until that device is removed.
     var keys: [Key] = []
     var reports = ReportLog()
     var audit = AuditLog()
@@ -94,7 +94,8 @@ struct AppState: Sendable {
     }
 
     /// Frees the chat's external id for another chat, and returns it; empty if there is none. The
-    /// caller tells the id's partition.
+    /// id is also reserved in the partition to which it hashes. The caller must release or move it
+    /// there.
     @discardableResult
     mutating func retireExternalID(of chat: ChatID) -> Bytes {
         let external = externalChats[chat]

@@ -6,7 +6,8 @@ internal import MessageWire
 // `uses` up to date, the table of the messages that have attachments.
 
 extension MessageMachine {
-    /// When the oldest text was deleted or replaced that no ordered purge covers.
+    /// The time of the oldest deletion or edit whose text still waits for a purge. Nil if there is
+    /// none, or if the next flush will already begin that purge.
     public var unpurgedSince: WallTime? {
         chats.erasures.isPurgeOrdered ? nil : chats.erasures.pendingSince
     }
@@ -20,11 +21,14 @@ extension MessageMachine {
         let (chat, stored) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.entries.encoded(at: seq))
         }
+        // A message that has only a text leaves nothing to record.
         guard stored.plainText == nil else { return }
         let entry = stored.decoded
         let target = entry.message
         switch entry.amendment?.action {
         case nil:
+            // A new message. Plan its purge if it expires. MLS commits and proposals (handshake
+            // messages) never expire, so their attachments stay in use.
             if let lifetime = entry.storedLifetime { recordEnd(of: lifetime) }
             recordUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
         case .delete?:
@@ -42,8 +46,9 @@ extension MessageMachine {
                 uses.remove(target, in: chat)
                 recordUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
-            // The chat's tree of amendments says which edits have the message's present fields.
-            // Edits from before format 3 are not in it, and their replaced texts are not purged.
+            // The tree that indexes the chat's edits says which of them hold the message's present
+            // fields, which a purge must keep. Edits from before format 3 are not in it, and their
+            // replaced texts are not purged.
             let tree = chats.open[partition].chats[slot].entries.tree
             guard let state = tree?.node(at: 0, toward: target)?.summary?.state else { return }
             chats.erasures.recordEdit(of: target, in: chat, to: state, at: applied.time)
@@ -57,8 +62,8 @@ extension MessageMachine {
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
         // Nodes of format 1 do not record uses, and all replicas must have the same state. So uses
-        // are recorded only once the log has rules, which shows that no such node is running, or
-        // for imports.
+        // are recorded only for imports, or once the log has an entry with rules. A log of format 1
+        // has none, so that entry shows that no such node is running.
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(
             sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),
@@ -72,7 +77,8 @@ extension MessageMachine {
         uses.removeAll(of: user)
         let before = attachments.removed.count
         attachments.removeAll(of: user, flush: flush)
-        // Let the next flush remove the user's files, even if removals are pausing.
+        // Removing attachments' files costs a snapshot, so flushes pause between removals. End that
+        // pause, so that the next flush removes the user's files.
         if attachments.removed.count > before { chats.erasures.removalPause = nil }
     }
 

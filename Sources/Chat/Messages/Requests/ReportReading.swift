@@ -7,13 +7,13 @@ internal import MessageWire
 /// A sender could escape a report by removing the recipient, or by letting the message expire,
 /// deleting it or editing it before the recipient opens the app. So former members can report what
 /// they received. And if the recipient had not accepted the chat, the copy includes deleted,
-/// expired and replaced texts, unless a purge covers them. The deletion of the whole chat is
-/// treated like a removal of the recipient, until a purge covers it.
+/// expired and replaced texts, until a purge begins to remove them. The deletion of the whole chat
+/// is treated like a removal of the recipient, until a purge begins to remove the chat.
 ///
 /// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
 /// thrown.
 struct ReportReading: EntryReading {
-    /// Whether a message has a deletion or an edit that no purge covers yet.
+    /// Whether a message has a deletion or an edit that still waits for a purge.
     private struct Unpurged {
         let hasDeletion: Bool
         let hasEdit: Bool
@@ -28,7 +28,7 @@ struct ReportReading: EntryReading {
     let reportable: [Range<SequenceNumber>]
     /// The entries that the user got without having accepted the chat.
     let unaccepted: [Range<SequenceNumber>]
-    /// Knows which deletions and edits a purge covers.
+    /// Knows which deletions and edits still wait for a purge.
     let erasures: Erasures
 
     /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
@@ -80,9 +80,9 @@ struct ReportReading: EntryReading {
         return try cursor.entry(at: seq, load)
     }
 
-    /// Adds deleted, expired and replaced texts to the copy. Texts that a purge covers stay out,
+    /// Adds deleted, expired and replaced texts to the copy. Texts whose purge has begun stay out,
     /// even if this replica has not rewritten its files yet. So do the texts of erased users, which
-    /// each cursor withholds.
+    /// an `EntryCursor` never returns.
     private func recover(_ copy: inout ReportedEntry, _ unpurged: Unpurged, _ load: ChunkLoader)
         throws(FlushedPlace)
     {
@@ -134,6 +134,8 @@ extension MessageMachine {
         chats.withChat(wanted.chat) { state, _ in
             let ended = state.endedMemberships.all.filter { $0.user == wanted.user }
             var reportable = ended.map(\.entries)
+            // A user accepts a chat by writing in it or, in a group chat, by reading. The code
+            // calls that answering.
             var unaccepted = ended.filter { !$0.hadAnswered }.map(\.entries)
             if let member = state.memberIndex(of: wanted.user) {
                 reportable.append(state.lowestReadable(by: member)..<state.head.next)

@@ -44,8 +44,8 @@ struct WordMatcher {
     private let words: [Word]
     /// A buffer for the text without case and accents. It has a space after each word.
     private var folded: FoldedText
-    /// For each word, a range of keys. A search index has a key from each range for a text that
-    /// matches.
+    /// For each word, the range of keys under which a search index stores it. A text can match only
+    /// if the index has it under a key from each range.
     let keys: [ClosedRange<IndexKey>]
     /// A quick test for the longest word, which every matching text contains.
     let probe: WordProbe
@@ -59,6 +59,7 @@ struct WordMatcher {
         let given = isOneWord ? [search] : text.split { $0.isWhitespace }.map { Bytes(String($0)) }
         for word in given {
             word.withUnsafeBytes { folded.replace(with: $0) }
+            // If folding leaves nothing of the word, the result is a single space.
             if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
         }
         guard (1...Search.wordsMaximum).contains(parts.count) else { return nil }

@@ -35,9 +35,9 @@ extension HistoryStore {
         return parts.missing.contains(part) && parts.unsupplied.contains(part)
     }
 
-    /// History files that an earlier replica has left on this node, and that have flushes which the
-    /// group has lost. No other replica can confirm that they belong to the group's history, so
-    /// installing the awaited snapshot would remove them.
+    /// The *last copies*: history files that an earlier replica has left on this node, and that
+    /// have flushes which the rest of the group has lost. No other replica can confirm that they
+    /// belong to the group's history, so installing the awaited snapshot would remove them.
     func unconfirmedLastCopies(of group: ReplicaGroupID) -> [Run] {
         guard let state = groups[group], state.runs.awaited != nil, state.lacksOnlyLostRuns
         else { return [] }
@@ -48,9 +48,9 @@ extension HistoryStore {
         }
     }
 
-    /// Takes those last copies into use, if the group was never recovered. After a recovery, only
-    /// an operator can tell whether they belong to the present history, and the snapshot waits
-    /// until then.
+    /// Takes the `unconfirmedLastCopies` into use, if the group was never recovered. After a
+    /// recovery, only an operator can tell whether they belong to the present history, and the
+    /// snapshot waits until then.
     mutating func adoptLastCopies(of group: ReplicaGroupID) {
         guard groups[group]?.hasOneHistory == true else { return }
         for run in unconfirmedLastCopies(of: group) {

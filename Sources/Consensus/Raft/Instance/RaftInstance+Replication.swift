@@ -31,6 +31,8 @@ extension RaftInstance {
         }
     }
 
+    /// Heartbeats fall on multiples of their interval, so that those of all groups that this node
+    /// leads can share network frames.
     private func nextHeartbeat(after now: Instant) -> Instant {
         Self.nextMultiple(of: settings.heartbeatInterval, after: now)
     }
@@ -49,6 +51,7 @@ extension RaftInstance {
         guard wasSuspended || isQuorumResponding(within: responseTimeout, at: now) else {
             return makeWay(because: .quorumSilent, at: now, into: &directives)
         }
+        // The suspension must not count as time that a quorum took to confirm a round.
         if wasSuspended { leadership?.timedRound = nil }
         guard !isTooLateToLead(at: now) else {
             return makeWay(because: .quorumLate, at: now, into: &directives)
@@ -164,6 +167,7 @@ extension RaftInstance {
             let firstIndex = log.firstIndex
             if leadership?.followers[position].didMatch(index, firstIndex: firstIndex) == true {
                 advanceCommit()
+                // If the other voters were faster than this node's disk, record how long they took.
                 if commitIndex > log.durableIndex { barrier.othersDidCommit(commitIndex, at: now) }
                 leadership?.hasNewCommit = true
                 sendTimeoutNowIfCaughtUp(position, into: &directives)
@@ -226,6 +230,7 @@ extension RaftInstance {
                 $0 == own ? durable : leadership.followers[$0].match.rawValue
             })
         guard reached > commitIndex, mayCommitByCounting(reached, in: leadership) else { return }
+        // `uncommittedBytes` includes only the entries after this leader's first one.
         let counted = max(commitIndex, leadership.firstIndex).next
         self.leadership?.uncommittedBytes -= log.payloadBytes(from: counted, through: reached)
         commitIndex = reached

@@ -73,7 +73,8 @@ struct LinkIdentity: Operation {
     /// The field of the request that an error names.
     private var field = "external"
 
-    /// For a server key. A request with an assertion goes through `ProvenLink`.
+    /// For a server key, which names the external id itself. A request with an assertion runs as a
+    /// `ProvenLink` instead.
     init(_ request: OperationRequest) throws(ErrorReport) {
         guard let external = try request.body(ExternalRequest.self).external else {
             throw .invalidField("assertion", "is missing")

@@ -20,7 +20,8 @@ public enum RequestBody: Sendable {
         return value.isNull ? nil : value
     }
 
-    /// Parses a document once for all its readers. Returns nil unless the body is an object.
+    /// Parses a document and keeps the result, so that it is parsed only once. Returns nil unless
+    /// the body is an object.
     mutating func parse() -> JSONValue? {
         switch self {
         case .value(let value): return value?.object == nil ? nil : value

@@ -10,7 +10,8 @@ struct MailedCodes: Sendable {
     private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     private let account: Account
-    /// A new token epoch invalidates all tokens, and so also these codes.
+    /// The cluster-wide number that the signatures of all tokens cover. `clusterctl token void`
+    /// changes it, which invalidates all tokens and also these codes.
     private let epoch: TokenEpoch
     private let signer: TokenSigner
     private let url: String
@@ -55,9 +56,9 @@ struct MailedCodes: Sendable {
         state(for: purpose).map { code.isValid(as: purpose, for: $0, by: signer, at: now) } ?? false
     }
 
-    /// The facts that a code's signature covers. Codes are not stored, so a change of any of these
-    /// facts, such as a new password, is what invalidates them. Nil if the account can have no
-    /// code.
+    /// The account's fields that a code's signature covers. Codes are not stored, so a change of
+    /// any of these fields, such as a new password, is what invalidates them. Nil if the account
+    /// can have no code.
     private func state(for purpose: AccountCode.Purpose) -> Bytes? {
         let access = account.access
         var writer = ByteWriter()

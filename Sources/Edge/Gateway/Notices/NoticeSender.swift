@@ -9,7 +9,7 @@ import Settings
 /// limits.
 struct NoticeSender: Sendable {
     enum Directive: Sendable {
-        /// Do the notice's work, and answer with one call of `ended`.
+        /// Send the notice to its hook or to the mail server, and then call `ended` once.
         case start(NoticeQueue.Notice)
         case observe(GatewayObservation)
     }
@@ -33,7 +33,7 @@ struct NoticeSender: Sendable {
     /// When `takeDue` must be called next.
     var nextDeadline: Instant? { queue.nextDeadline }
 
-    /// Call it before the first notice.
+    /// Sets the hooks and the mail server that get notices. Call it before the first notice.
     mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
         self.mail = mail
         queue.deliver(to: hooks, mail: mail)

@@ -3,8 +3,8 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Invalidates all tokens that were issued so far, and answers when all registered nodes reject
-/// them.
+/// Invalidates all tokens that were issued so far, and answers when all nodes that are registered
+/// as running reject them.
 struct VoidTokens: AdminOperation {
     static let route = AdminRoutes.voidTokens
     let input: NoInput

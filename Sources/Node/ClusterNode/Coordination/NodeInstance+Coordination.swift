@@ -12,14 +12,15 @@ import Settings
 import ZooKeeperWire
 
 /// Connects `CoordinationServer` to the rest of the node: passes it events, and carries out its
-/// directives.
+/// directives. That *server* holds the *service*, which speaks ZooKeeper's protocol with clients,
+/// and the node's own ZooKeeper session, which keeps the node registered as running.
 extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        // The node serves only from the cluster format `oldestServed` on. Check the format on the
-        // disk, not that in the tables, so that a restarted node without a quorum still answers
-        // ZooKeeper's health check `ruok`.
+        // The node serves no clients while the cluster format is older than `oldestServed`. Check
+        // the format on the disk, not that in the tables, so that a restarted node without a quorum
+        // still answers ZooKeeper's health check `ruok`.
         if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
@@ -85,6 +86,8 @@ extension NodeInstance {
     /// Proposes the repairs that are due after a recovery of the coordination group: see
     /// `RecoveredTree`.
     mutating func repairRecoveredTree(at moment: Moment) {
+        // The recovery may have lost a change to a longer retention of messages. If a group that
+        // this node leads has adopted that retention, write it into the tables again.
         if !isFenced,
             let kept = RecoveredTree.keptRetention(plan, tables: tables, replicas: replicas)
         {
@@ -98,8 +101,9 @@ extension NodeInstance {
         }
     }
 
-    /// The leader asks all nodes without a replica to create one. It adds the first learner that is
-    /// reported and, once that is committed, asks the others again.
+    /// Gives every node a replica of the tree. The leader asks all nodes without one to create it,
+    /// and adds the first new replica as a learner. Raft allows one such change at a time, so the
+    /// leader asks the others again once that is committed.
     mutating func spreadCoordination() {
         let ask = PeerSection(kind: .createReplica, group: GroupNumbers.coordination, body: Bytes())
         let nodes = CoordinationServer.nodesWithoutReplica(
@@ -139,7 +143,9 @@ extension NodeInstance {
         recordCoordinationLeader(at: moment)
     }
 
-    /// The log has committed a command, or lost or refused it.
+    /// Takes the result of a proposed command. If the command was lost or refused, its proposer is
+    /// told. A success needs no report, because the client's node sees it when it applies the
+    /// entry.
     mutating func proposalEnded(_ sender: Requester, _ result: RequestResult, at moment: Moment) {
         guard let failure = CommandFailure(result) else { return }
         carryOut(.refuse(Proposer(sender), failure), at: moment)
@@ -151,13 +157,15 @@ extension NodeInstance {
         for report in reports ?? [] { carryOut(report, at: moment) }
     }
 
-    /// The number of client connections whose commands this node refuses. It is zero in a quiet
-    /// cluster.
+    /// The number of client connections whose commands this node refuses because it has refused an
+    /// earlier one, and ZooKeeper promises their order. It returns to zero when the clients' nodes
+    /// have learnt of the refusals.
     package var refusedProposersCount: Int { coordination?.refusedProposersCount ?? 0 }
 
     // MARK: Barriers
 
-    /// Asks the leader for the log index that the reads of this loop iteration have to wait for.
+    /// Asks the leader for a *barrier*: the log index that this node must have applied before it
+    /// answers the reads of this loop iteration. So these reads are not stale.
     mutating func askCoordinationBarrier(at moment: Moment) {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
@@ -191,7 +199,7 @@ extension NodeInstance {
         coordination?.barrierEnded(barrier, index: index, machine: replicas.tree, at: moment)
     }
 
-    // MARK: What the service and the server want
+    // MARK: Directives of the service and the server
 
     mutating func carryOutCoordination(at moment: Moment, into directives: inout [NodeDirective]) {
         let taken = coordination?.takeDirectives() ?? []
@@ -199,6 +207,8 @@ extension NodeInstance {
         for directive in taken {
             switch directive {
             case .send(let connection, let bytes):
+                // The node's own session is a client without a socket. If this is its connection,
+                // `own` has the session's directives.
                 if let own = coordination?.sessionReceived(bytes, on: connection, at: now) {
                     coordination?.countRenewals(replicas, at: now)
                     carryOutSession(own, at: moment)
@@ -225,6 +235,7 @@ extension NodeInstance {
                     wanted, nodes: nodes, replicas: replicas, peers: peers)
                 carryOut(next, at: moment)
             case .word(let connection, let word):
+                // One of ZooKeeper's four-letter commands, such as `ruok`.
                 var known = CoordinationVitals(
                     plan: plan, replicas: replicas, peers: peers, uptime: now - vitals.startedAt)
                 known.addFiles(vitals, log: storage.log, history: history, replicas: replicas)
@@ -286,6 +297,7 @@ extension NodeInstance {
         _ error: ZooKeeperError?, at moment: Moment
     ) {
         let group = GroupNumbers.coordination
+        // The assignment has changed in the meantime, so decide again.
         if error == .badVersion {
             return reconfigure(to: voters, toPublish: list, for: requester, at: moment)
         }
@@ -302,7 +314,8 @@ extension NodeInstance {
         carryOut(next, at: moment)
     }
 
-    /// What decides whether this node's log takes a command of the stream now.
+    /// The state that decides whether this node's log takes a command of the stream now. A stream
+    /// is the commands of one client connection, or the leader's own.
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,

@@ -8,7 +8,7 @@ import Replication
 /// Moves a group's voters towards its assignment, the wanted voters in `/rookery/groups/<id>`.
 ///
 /// Only the group's leader does this. It also records the actual voters in the tree once they are
-/// committed.
+/// committed. The methods get what this node knows about the group as `GroupFacts`.
 package struct VoterReconciler: Sendable {
     /// The targets of moves that this leader has seen: nodes that the assignment has wanted as new
     /// voters. A target first becomes a learner. If its move is cancelled, it must not stay one.
@@ -74,8 +74,8 @@ package struct VoterReconciler: Sendable {
             newcomers[group.id]?.nodes = []
             return report
         }
-        // Change nothing while the cluster waits for its upgrade, because the previous release must
-        // still be able to take over.
+        // Change nothing while the cluster's format is too old for this release and waits for its
+        // upgrade, because the previous release must still be able to take over.
         guard group.node.isFormatServed else { return report }
         // This node's replica of the tree may lag, and still have an assignment that was replaced.
         // So the leader first makes a write of its own. That is answered only when the replica has
@@ -123,7 +123,7 @@ package struct VoterReconciler: Sendable {
     }
 
     /// Writes a deleted assignment again, from the current voters. The controller could do that
-    /// only if its configuration file said where the group is.
+    /// only for a group whose nodes are in its configuration file.
     private static func lostAssignment(of group: GroupFacts, voters: [NodeID]) -> GroupDirective? {
         guard !group.isAssigned, !group.node.roster.isEmpty, !group.node.isFenced,
             group.plan != nil, !group.isRetired, !group.isOutgrown, group.rules?.end == nil,
@@ -171,8 +171,9 @@ package struct VoterReconciler: Sendable {
         return requests + [.setVoters(group.id, present)]
     }
 
-    /// A node has a replica that the group does not contain, and no operator waits for it. It
-    /// becomes a learner if the tables want it. Otherwise Raft has it removed.
+    /// A node reports a replica that is not in the group's configuration, and that no operator has
+    /// asked for. It becomes a learner if the tables want it. Otherwise the report goes to Raft,
+    /// which tells a replica of a node outside the group that it was removed.
     static func place(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective] {
         if group.id == GroupNumbers.coordination && group.node.roster[member.node]?.state != .gone
             || group.assignment?.voters.contains(member.node) == true

@@ -5,10 +5,10 @@ import Controller
 import Placement
 import Settings
 
-/// The orders that move a replica, cancel a move, or split a group. They change a group's
-/// *assignment*, which is the table of the voters that it should have. A move or a cancellation
-/// also sets its `orderedEpoch`, so that the controller does not undo the operator's choice of
-/// voters.
+/// Plans an operator's orders to move a replica, cancel a move, or split a group. `facts` has this
+/// node's tables and the status reports of all nodes. The orders change a group's *assignment*,
+/// which is the table of the voters that it should have. A move or a cancellation also sets its
+/// `orderedEpoch`, so that the controller does not undo the operator's choice of voters.
 extension GrowthOrder {
     private static func assignment(
         of group: ReplicaGroupID, _ facts: GrowthFacts
@@ -25,7 +25,8 @@ extension GrowthOrder {
         throw isReported == true && successors.isEmpty ? refusal.temporary : refusal
     }
 
-    /// The groups that have the partitions of a retired group, in their order.
+    /// The groups that now have the partitions of a retired group, in the order of these
+    /// partitions. A group is *retired* when its split is complete and its replicas are removed.
     private static func descendants(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) -> [ReplicaGroupID] {

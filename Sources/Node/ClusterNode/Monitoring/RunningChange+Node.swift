@@ -6,7 +6,8 @@ import NodeReplicas
 import Placement
 
 extension RunningChange {
-    /// The moves, node removals and splits in progress. This is cheap while there are none.
+    /// The moves of replicas, node removals and splits in progress. This is cheap while there are
+    /// none.
     ///
     /// Each change comes with the symptom to report if it gets stuck, and with numbers (`progress`)
     /// that change as long as it advances.
@@ -26,13 +27,15 @@ extension RunningChange {
         let (sentences, incoming) = (ChangeProgress(facts), IncomingReplica.all(on: node))
         // A removal or a split may be queued behind moves, so each move counts as its progress.
         let moves = moving.map { UInt64($0.rawValue) } + incoming.flatMap(\.progress)
+        // A leaving node may remove its history files only after a leader has verified its own
+        // copies. So verified bytes count as progress too.
         let verifiedBytes = node.history.counts.verifiedBytes
         var changes = leaving.map { id in
             let detail = "the removal of \(id) is stuck" + summary(sentences.waitsFor(id))
-            let left = [facts.groups(on: id).count, tables.ring.shares[id] ?? 0]
+            let remaining = [facts.groups(on: id).count, tables.ring.shares[id] ?? 0]
             return RunningChange(
                 symptom: Symptom(.changeStuck, node: id, detail: detail),
-                progress: left.map { UInt64($0) } + moves + [verifiedBytes])
+                progress: remaining.map { UInt64($0) } + moves + [verifiedBytes])
         }
         for (id, parent) in parents {
             let detail = "the split of \(id) is stuck" + summary(sentences.waitsFor(id))
@@ -40,6 +43,8 @@ extension RunningChange {
             // The successors that have had a leader, and those that still need the parent.
             let begunCount = parent.successors.count { tables.voters[$0] != nil }
             let heldCount = parent.successors.count { tables.assignments[$0]?.parent != nil }
+            // Once the parent has ended, nobody serves the partitions of a successor that has not
+            // begun.
             symptom.isCritical =
                 node.replicas.end(of: id) != nil && begunCount < parent.successors.count
             changes.append(

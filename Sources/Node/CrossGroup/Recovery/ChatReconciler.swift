@@ -10,9 +10,10 @@ import Settings
 /// membership group that this node leads, with one request at a time for each.
 ///
 /// There are two repairs. A `Resynchronisation` sends another membership group fresh copies of the
-/// facts that both store. A `ChatReconciliation` compares the chats' members and settings with a
-/// message group. Each new leader and each recovery in the tables begins these for all other
-/// groups. A split begins them for the successors. Each first asks for the other group's timeline,
+/// data that both store, such as blocks between their users. A `ChatReconciliation` compares the
+/// chats' members and settings with a message group. A leader begins a repair with each other group
+/// when it is elected, and again whenever the tables show a new recovery of any group. After a
+/// split, it begins one with each successor. Each repair first asks for the other group's timeline,
 /// and nearly always ends there, because nothing was lost. When a repair is done, the membership
 /// group records the timelines of both groups. So a leader that takes over repeats only the repairs
 /// that were not finished. It repeats these from their beginning, because their progress is kept
@@ -173,8 +174,8 @@ private struct Round: Sendable {
         return start(replicas, tables)
     }
 
-    /// Nil unless this node leads the group, has applied all entries of earlier terms, and the
-    /// group has not been split.
+    /// Nil unless this node leads the group and has applied all entries of earlier terms. Also nil
+    /// if the group was split, or has not yet begun its new timeline after a recovery or a restore.
     private func presentOccasion(_ replicas: ReplicaSet, _ tables: ChatReconciler.Tables)
         -> Occasion?
     {

@@ -6,18 +6,19 @@ import SystemIO
 
 /// Divides the time of a turn, which is one iteration of the event loop, between the clients.
 ///
-/// Clients for which a turn has no time left wait in a fair queue, `waiting`. A client's `tag` is
-/// its place there, and grows with the time that it uses. A client that has used up its own share
-/// of the time is throttled, or "resting". A client is quiet if its last read was short, and is
-/// flooding if it sends faster than it is read. Under overload, a client that has waited too long
-/// is overdue, and its messages are refused ("shed").
+/// Clients for which a turn has no time left wait in a fair queue, `waiting`. A client's `tag`
+/// grows with the time that it uses, and the client with the lowest tag is read next. A client that
+/// has used up its own share of the time is throttled, or "resting". A client is quiet if its last
+/// read got fewer bytes than it could have, and is flooding if it sends faster than it is read.
+/// Under overload, a client that has waited too long is overdue, and its messages are refused
+/// ("shed").
 extension NodeShell {
     /// The time that an iteration spends on reading from all clients together. The read that
     /// exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The reading time while clients wait in the queue. Short iterations keep replication fast for
-    /// the quiet clients. It also applies while an overloaded node has read more than it can pass
-    /// on.
+    /// the quiet clients. It also applies while an overloaded node has read more commands than it
+    /// can pass on to the leaders.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The reading time during an overload. Clients then wait far longer than an iteration anyway,
     /// and each iteration costs as much as a dozen messages.
@@ -95,11 +96,12 @@ extension NodeShell {
             waiting.remove(id)
             guard let connection = endWait(of: id) else { continue }
             let earlierShedCount = Self.shedCount(of: &node)
-            // Give the client its full credit in the `FairQueue` again, so that refusals do not
-            // keep hitting it.
+            // If the client uses the node normally, forget the time that it has used. It then comes
+            // early in the queue, and is not refused again and again.
             if connection.reads.isOrdinary { connection.tag = .min }
-            // Do not refuse a new connection or the rest of a long message. These are always last
-            // in the queue, so no retry of theirs could succeed.
+            // A client that is neither quiet nor flooding is new, or is in the middle of a long
+            // message. Do not refuse it: such clients are always last in the queue, so no retry of
+            // theirs could succeed.
             connection.isOverdue = connection.reads.isQuiet || connection.reads.isFlooding
             let cost = serve(connection, isCrowded: true, from: &now)
             connection.isOverdue = false
@@ -139,10 +141,11 @@ extension NodeShell {
             bytes: count, cost: cost,
             requestsCount: Self.requestsCount(of: &node) - earlierRequestsCount)
         guard hasLimits else { return cost }
-        // A connection on the other ports gets a larger share, because programs there often do all
-        // their work over one connection.
+        // The connection's share of the thread's time. It is larger on ports other than the client
+        // port, because programs there often do all their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
         let waitingCount = waiting.count + resting.count
+        // While many flooding clients could delay the others, they share one budget.
         let until =
             floodBudget.pays(for: connection.reads, waitingCount: waitingCount, at: now)
             ? floodBudget.spend(cost, at: now)

@@ -68,8 +68,8 @@ struct BucketAddress: CustomStringConvertible {
     mutating func removeName() -> String? { path.popLast() }
 
     /// Takes `SERIES` or `SERIES/manifest-TIME` from the end of the path, if the address chooses a
-    /// backup in that way. A series is a folder of backups that continue each other. Series and
-    /// backups are named after times.
+    /// backup in that way. A series is a folder with successive backups of one cluster, which share
+    /// their files. Series and backups are named after times.
     mutating func removeChoice() -> (series: TimeName, backup: TimeName?)? {
         let backup = path.last.flatMap { TimeName(manifest: $0) }
         let rest = path.dropLast(backup == nil ? 0 : 1)
