@@ -5,7 +5,7 @@ public import MembershipWire
 /// What an applied command means outside the state.
 public enum MembershipEffect: Hashable, Sendable {
     /// For the leader, which sends the change to the chat's message group. Only one change of a
-    /// chat is announced at a time; the next one follows when the message group has applied it.
+    /// chat has this effect at a time; the next one follows when the message group has applied it.
     case outbox(MembershipChange)
     /// `chat` was added to the chat list of `user`, or removed from it.
     case listChanged(user: UserID, chat: ChatID, isAdded: Bool)
@@ -14,7 +14,8 @@ public enum MembershipEffect: Hashable, Sendable {
     case updated(UserID, UserUpdate)
     /// The recipient's devices should get a notification.
     case friendRequested(FriendRequest)
-    /// The unread counts on the app icons of the user's devices may be wrong now.
+    /// A user has changed which messages count as unread, for example by muting a chat. So the
+    /// badges on that user's app icons may be wrong now.
     case countingChanged(CountingChange)
     /// Something has happened that matters for the account's security, such as a new password. The
     /// user's connected log-ins are told, except the one that has caused it.

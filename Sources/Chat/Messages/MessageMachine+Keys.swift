@@ -28,8 +28,8 @@ extension ChatTable {
 }
 
 extension MessageMachine {
-    /// The row of one chat, which is what a chat list shows of it, as a server key sees it. If the
-    /// key's bot is not a member, nothing is unread and `read` is 0.
+    /// What a chat list shows of one chat (its row), as a server key sees it. If the key's bot is
+    /// not a member, nothing is unread and the read position is 0.
     func row(of chat: ChatID, forKeyOf bot: UserID, without hidden: HiddenMessages) -> HeadsReading?
     {
         chats.withChat(chat, for: bot, isByKey: true) { stored in
@@ -72,7 +72,8 @@ extension ChatState {
     }
 
     /// Records that a server key adds an entry although its bot is not a member. The bot is treated
-    /// like a former member, so that retries of the post are recognised and an export finds it.
+    /// like a former member, so that retries of the post are recognised and an export of the bot's
+    /// data finds this chat.
     mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
         if !post.isRemoval { recordFormerAuthor(post.sender) }

@@ -27,8 +27,9 @@ public struct HTTPRequestDecoder: Sendable {
     /// derived from the head is still valid.
     public private(set) var isRepeat = false
 
-    /// - Parameter apiPrefix: the prefix of the paths whose queries the server reads. Other paths
-    ///   are web pages. Their queries are dropped, because other sites add arbitrary text to links.
+    /// - Parameter apiPrefix: the prefix of the paths whose query strings the server reads. Other
+    ///   paths are web pages. Their query strings are dropped, because other sites add arbitrary
+    ///   text to links.
     public init(limits: HTTPLimits = HTTPLimits(), apiPrefix: String = "/") {
         self.limits = limits
         self.apiPrefix = apiPrefix

@@ -6,7 +6,7 @@ import HTTPWire
 /// `ClusterNode` joins the lists.
 public enum AdminOperations {
     /// The operations that find and delete chats, that list all that was deleted or erased, and
-    /// that delete it again after a restore.
+    /// that repeat these deletions after a restore has brought the data back.
     public static let chats: [ServedRoute] = [
         .operation(ListErasures.self), .operation(ApplyErasure.self), .operation(DeleteChat.self),
         .operation(FindChat.self),

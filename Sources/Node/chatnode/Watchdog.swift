@@ -17,8 +17,8 @@ final class Watchdog: ThreadBody {
 
     /// After a hang of this length the watchdog logs an error.
     private static let reportSeconds = 5
-    /// After a hang of this length it ends the process, if that was asked to stop or its standard
-    /// error is blocked.
+    /// After a hang of this length it ends the process, but only if the node was asked to stop or
+    /// standard error is blocked.
     private static let endSeconds = 15
 
     let signs: Mailbox<Sign>
@@ -63,7 +63,8 @@ final class Watchdog: ThreadBody {
     private func end(after seconds: Int) -> Never {
         print(ShellObservation.halted(reason: "the node's thread has hung for \(seconds) s"))
         StandardError.flush()
-        // `exit` could wait for a lock that the node's thread holds.
+        // `exit` could wait for a lock that the node's thread holds. 70 is EX_SOFTWARE of
+        // sysexits.h.
         _exit(70)
     }
 

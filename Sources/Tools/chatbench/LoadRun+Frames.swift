@@ -4,7 +4,8 @@ import HTTPWire
 import SystemIO
 
 /// Writes and reads the WebSocket frames of the benchmark's clients. `ledger` records each message
-/// under a number, and `tally` has the run's counts and latencies.
+/// under a number, and the `id` of its frame is that number plus `SendTemplate.idBase`. `tally` has
+/// the run's counts and latencies. A conversation is a chat's index among the benchmark's chats.
 extension LoadRun {
     mutating func sendHello(on connection: LoadConnection) {
         var hello = Hello(id: .number(0), token: connection.token)
@@ -117,7 +118,8 @@ extension LoadRun {
                 UInt64(clamping: id) &- SendTemplate.idBase, seq: receipt.seq.rawValue,
                 on: connection, at: now)
         case .error(.number(..<0), let report) where report.code.retry == .same:
-            // A negative id belongs to a call, which its caller retries on the same connection.
+            // A negative id belongs to a request other than a message. The code that has sent it
+            // retries it on the same connection.
             tally.retries[report.code.rawValue, default: 0] += 1
         case .error(.number(let id), let report):
             let number = UInt64(clamping: id) &- SendTemplate.idBase
@@ -146,7 +148,7 @@ extension LoadRun {
 
     /// Counts a pushed entry, and records how long its delivery took.
     ///
-    /// - Parameter id: nil for an entry that is only counted.
+    /// - Parameter id: the entry's client id. If it is nil, the entry is only counted.
     private mutating func delivered(_ id: ClientMessageID?, at now: Instant) {
         tally.pushesCount += 1
         guard isMeasuring, let id, let number = ledger.number(of: id),

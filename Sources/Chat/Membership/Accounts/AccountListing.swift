@@ -22,7 +22,9 @@ struct AccountListing {
 
     var page: AppAnswer { .accounts(places.suffix(limit).reversed().map(account)) }
 
-    /// Unlike the directory of users, it also finds accounts that are disabled or hidden.
+    /// Searches names and display names. Unlike the search that users have, it ignores privacy
+    /// settings and also finds disabled accounts. The answer's `next` is the `end` of the next
+    /// page.
     func page(matching text: String) -> AppAnswer {
         var (matcher, steps) = (NameWords(text), 0)
         var found: [ListedAccount] = []

@@ -21,8 +21,9 @@ extension MembershipMachine {
         case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
         case (.edit(let new), _) where new.isOnlyExpiry && maySetExpiry(actor, inDirect: index):
             return edit(index, new, by: actor, into: &effects)
-        // The gateway accepts `data` only from server keys. It belongs to the app, so a block
-        // between the two users does not prevent the change.
+        // A direct chat has no admins, but its `data`, a JSON object that the app's server keeps on
+        // it, may change. The gateway accepts `data` only from server keys, so a block between the
+        // two users does not prevent the change.
         case (.edit(let new), .notAllowed?) where new.isOnlyData && chats[index].kind == .direct:
             return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
@@ -51,7 +52,7 @@ extension MembershipMachine {
     private func maySetExpiry(_ user: UserID, inDirect index: Int) -> Bool {
         let chat = chats[index]
         guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
-        // The mark `unheard` says that the other member does not accept this member's messages.
+        // The flag `unheard` says that the other member does not accept this member's messages.
         return !chat.members.contains {
             ($0.user == user || format.has(.mutualExpiry))
                 && marks(of: $0, in: chat).contains(.unheard)
@@ -100,8 +101,8 @@ extension MembershipMachine {
         if case .refused = reply { return reply }
         if wanted != chats[index].extras.silences[user] {
             chats[index].extras.silences[user] = wanted
-            // A silence becomes an entry of the kind `role`. Setting the role records its version,
-            // which a retry then gets.
+            // The chat's log shows a silence as an entry of the kind `role`. `setRole` stores this
+            // change's version in `roleVersion`, so that the reply to a retry names it too.
             chats[index].setRole(.member, at: member)
             _ = decide(.silence(user, until: end), by: actor.user, in: index, into: &effects)
         }

@@ -65,15 +65,16 @@ struct DeviceList: Sendable {
         index(of: device).map { all[$0].generations } ?? []
     }
 
+    /// What is needed to issue tokens for this log-in.
     func opened(_ id: LogInID, of user: UserID) -> OpenedLogIn {
         var opened = OpenedLogIn(of: user, id)
         if let logIn = logIn(id) { (opened.serial, opened.ends) = (logIn.serial, logIn.ends) }
         return opened
     }
 
-    /// The user's list of log-ins. The node that asks leaves out those that have ended, by its own
-    /// clock. Log-ins from before format 4 have no times for that, so they are left out here once
-    /// their device has expired.
+    /// The user's list of log-ins. The node that shows it to the user leaves out those that have
+    /// expired by its own clock. Log-ins from before format 4 store no times, so they are left out
+    /// here once their device has expired.
     func listedLogIns(at now: WallTime) -> [ListedLogIn] {
         all.reversed().flatMap { device in
             device.listed.filter { $0.began != nil || !device.isExpired(at: now) }
@@ -81,8 +82,9 @@ struct DeviceList: Sendable {
     }
 
     /// Ends all log-ins after the command `voidTokens` has invalidated all tokens, so that lists no
-    /// longer show them. Devices without a `LogInList` stay as they are, because nodes of earlier
-    /// releases apply that command too, and must reach the same state.
+    /// longer show them. Devices without a `LogInList`, which have only log-ins from before format
+    /// 4, stay as they are, because nodes of earlier releases apply that command too, and must
+    /// reach the same state.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()
@@ -107,7 +109,8 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// For each device, the generation from which on all log-ins are valid.
+    /// For each device, the generation from which on all log-ins are valid. A revocation tells the
+    /// nodes this and `living`, and they reject the user's other log-ins.
     var valid: [LogInID] {
         all.map { LogInID(device: $0.id, generation: $0.logIns?.next ?? $0.generation) }
             .sorted { $0.device < $1.device }

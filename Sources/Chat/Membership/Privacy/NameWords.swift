@@ -12,7 +12,8 @@ struct NameWords {
     /// bytes of ASCII counts as one step.
     static let stepBytes = 64
 
-    /// Each word begins with a space, so it matches only at the start of a word.
+    /// The words of the search text. `FoldedText` puts a space around each word. Only the leading
+    /// one is kept, so that "ann" matches "Anna" but not "Joanna".
     private var words: [[UInt8]] = []
     private var foldedName = FoldedText()
     private var foldedDisplayName = FoldedText()
@@ -26,7 +27,8 @@ struct NameWords {
         }
     }
 
-    /// The ranges of rows in which `NameIndex` has the accounts that may match.
+    /// The ranges to search in `NameIndex`, the index of words in names, for accounts that may
+    /// match.
     var indexRanges: [ClosedRange<NameIndex.Row>] {
         NameIndex.ranges(of: words.flatMap { $0 } + [FoldedText.space])
     }

@@ -3,7 +3,8 @@ internal import ChatTypes
 internal import MessageWire
 
 /// An item of a chat's index of amendments, as a history file stores it: a node of the
-/// `AmendmentTree`, or a bundle of copies of a thread's replies (`ReplyCopies`).
+/// `AmendmentTree`, or a bundle of copies of a thread's replies (`ReplyCopies`). Its place is its
+/// level in the tree, and the number of the last amendment below it.
 struct IndexItem {
     let place: NodePlace
     var bytes: Bytes
@@ -19,12 +20,12 @@ struct IndexItem {
 
 /// The bytes of a chat's index of amendments (edits, deletions, reactions and pins) on disk.
 ///
-/// The index finds the amendments of each message. History files store it in chunks, like the
-/// entries of a further chat. The chat's amendments are numbered from 1, and these numbers serve as
-/// positions. So merges, transfers and repairs need no code for it. A chunk has either records,
-/// from before format 3, or nodes of the `AmendmentTree`:
+/// The index finds the amendments of each message. History files store it in chunks, as if it were
+/// the log of another chat. The chat's amendments are numbered from 1, and these numbers take the
+/// place of `seq`. So merges, transfers and repairs need no special code for the index. A chunk has
+/// either records, one for each amendment from before format 3, or nodes of the `AmendmentTree`:
 ///
-///     records  the lowest target, then for each record: its distance from the previous one,
+///     records  the lowest target, then for each record: its seq minus the previous record's,
 ///              user, amendment, whether it has data
 ///     nodes    0, then for each node: its number minus the chunk's first, level, length, bytes
 extension EntryChunk {
@@ -130,7 +131,7 @@ extension EntryChunk {
         return nil
     }
 
-    /// The same index without the copies of some replies.
+    /// The same index without the copies of those thread replies for which `isGone` is true.
     func removingCopies(where isGone: (ChatEntry) -> Bool) throws(DecodeFailure) -> EntryChunk {
         var (reader, writer) = (ByteReader(bytes), ByteWriter(reserving: bytes.count))
         guard try reader.readVarint() == 0 else { return self }

@@ -5,15 +5,15 @@ internal import MessageWire
 /// The encoding of a "row": a chat without its entries, packed into varints. Chats that no command
 /// has touched lately stay in memory in this form.
 ///
-///     chat (8 bytes), position, changedAt, count of members, recent messages, members, kind,
-///     access, title, changes, ids, former members, pins, authors, rare fields,
-///     ended memberships
+///     chat (8 bytes), entries.end, changedAt, count of members, recent, members, kind, history,
+///     title, membersVersion, groupRules, changes, aheadMilliseconds, newestFormerID,
+///     formerMembers, pins, authors, storedRare, endedMemberships
 ///
 /// What a chat list needs comes first. `ChatState` explains the fields. Each member's id is stored
 /// as its distance from the previous member's.
 extension ChatState {
-    /// These bits in the count of pins say which optional fields the row has. Chats without them
-    /// keep the bytes of format 2.
+    /// These bits in the count of pins say which optional fields the row has, and whether the chat
+    /// is deleted. Chats without them keep the bytes of format 2.
     private static let authorsBit: UInt64 = 1 << 7
     private static let rareBit: UInt64 = 1 << 8
     private static let endedBit: UInt64 = 1 << 9
@@ -209,6 +209,7 @@ extension ChatState {
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }
         chat.recent?.keepUnread(for: members)
         if !authors.isEmpty {
+            // Authors and lifetimes are needed only for pinned messages and unread mentions.
             let kept = Set(pins).union(members.lazy.flatMap(\.allMentions))
             chat.authors = authors.keeping(kept)
             chat.keepLifetimes(of: kept)

@@ -58,24 +58,26 @@ struct KeptLists: Sendable {
             640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
         }
 
-        /// Whether the lines of unchanged chats are still right.
+        /// Whether the lines of unchanged chats are still right. `recount` is when the first unread
+        /// message expires, which changes an unread count.
         fileprivate func holds(on now: Basis) -> Bool {
             basis.leads(to: now) && list.recount.map { now.time < $0 } ?? true
         }
     }
 
-    /// Shorter lists are not kept. In a large cluster most users have one chat in a group, and
-    /// their lists would be evicted before their second use.
+    /// Lists with fewer chats are not cached. A list has only the chats of this message group. In a
+    /// large cluster that is one chat for most users, and their lists would be evicted before their
+    /// second use.
     static let chatsMinimum = 4
-    /// Beyond this size, lists that were not served lately are evicted. The last list stays,
-    /// whatever its size.
+    /// Beyond this size, lists that were not served lately are evicted. The list that is being
+    /// served stays, whatever its size.
     static let bytesMaximum = 4 << 20
     /// Rows are cached for this many of a list's newest chats, unless they exceed
     /// `rowBytesMaximum`.
     private static let rowsMaximum = 64
     private static let rowBytesMaximum = 4 << 10
-    /// A list is dropped if it has this many more marked chats than lines. Otherwise joins would
-    /// pile up in a list that nobody asks for.
+    /// A list is dropped if it has this many more marked chats than lines. Each chat that the user
+    /// joins is marked, so these would otherwise pile up in a list that nobody asks for.
     private static let joinsMaximum = 16
 
     private var lists = HashTable<UserID, Kept>()

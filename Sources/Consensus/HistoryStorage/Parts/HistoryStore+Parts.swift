@@ -35,8 +35,8 @@ extension HistoryStore {
     private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
     {
         guard let parts = groups[group]?.parts else { return nil }
-        // Go through both lists in one order, so that a part that no replica has blocks neither
-        // list.
+        // Take the next part after `last` from either list, and wrap around at the end. So a part
+        // that no replica has cannot hold up the others.
         let next = [parts.lacking, parts.missing].compactMap { $0.next(after: last) }
         return next.filter { part in last.map { part > $0 } ?? true }.min() ?? next.min()
     }
@@ -66,8 +66,9 @@ extension HistoryStore {
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             recordFetched(bytes.count, at: now)
         case .answered(.unneeded(let flush), let node):
-            // A replica that is behind may not know yet that the part has come back from the
-            // bucket.
+            // The other replica says that, as of `flush`, the part is in the bucket or removed.
+            // Believe that only if it is not behind this replica, because a later flush may have
+            // brought the part back to the disks.
             let isCurrent = flush >= groups[fetching.group]?.runs.wanted.number ?? 0
             continuePartFetching(
                 job, fetching, .answered(isCurrent ? .gone : .nothing, from: node), at: now)
@@ -117,6 +118,7 @@ extension HistoryStore {
     private mutating func fail(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
         var fetching = fetching
         fetching.failures += 1
+        // If no replica supplies the part, look for it on this node's disk and in the bucket.
         if fetching.failures == Self.failuresMaximum {
             fetching.failures = 0
             groups.update(fetching.group) { $0.parts.recordUnsupplied(fetching.part) }

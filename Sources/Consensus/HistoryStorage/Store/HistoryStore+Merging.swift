@@ -6,8 +6,8 @@ import Settings
 /// Nothing waits for a merge.
 ///
 /// Two other rewrites are merges with a single input. A purge leaves out deleted texts. A trim
-/// leaves out the chats that a split has given to another group; each merge of inherited files does
-/// that as well.
+/// leaves out the chats that a split has given to another group; each merge of files that the group
+/// has inherited from an ancestor does that as well.
 extension HistoryStore {
     struct Merging: Sendable {
         let group: ReplicaGroupID
@@ -22,8 +22,8 @@ extension HistoryStore {
     /// While the log's syncs are slow, merging goes this many times slower.
     private static var yieldFactor: Int { 4 }
 
-    /// Records whether the group has a purge newer than `generation`. A purge's generation is the
-    /// number of the flush that ordered it.
+    /// Sets `isPurging` if the group has a purge newer than `generation`. A purge's generation is
+    /// the number of the flush that ordered it.
     ///
     /// The end of a purge must be reported even if this node rewrites no file, having fetched files
     /// that were purged already. The report makes the node replace its write-ahead log, which still
@@ -48,6 +48,8 @@ extension HistoryStore {
             purgeStamp: purge.flatMap { state.stamps[$0.generation] },
             partitions: first.group == group ? nil : state.descent?.share.partitions)
         var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
+        // The merge also purges the inputs that have missed the last purge. Purges up to the flush
+        // `clean` have nothing left to remove from any of them.
         let stale = runs.map(\.name).filter { $0.generation < name.generation }
         if let purge, let clean = stale.map(\.cleanThrough).min() {
             merger.purge = (purge, cleanThrough: clean)
@@ -59,11 +61,13 @@ extension HistoryStore {
     }
 
     /// Chooses the next merge, which is usually the smallest. But a file that two successors of a
-    /// split share comes first if the other one has trimmed it already, so that it can be removed.
-    /// A merge needs twice the size of its inputs as free space.
+    /// split share comes first if the other successor has trimmed it already, so that the shared
+    /// file can be removed. A merge needs twice the size of its inputs as free space.
     private mutating func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
         var smallest: (group: ReplicaGroupID, runs: [Run])?
         for group in dirtyGroups() {
+            // After a split, files must not change while the ended group's replica is still here.
+            // And rewriting a file that an ancestor still uses would free no space.
             guard let state = groups[group], !isFrozen(state) else { continue }
             var merges = state.merges(in: scope(of: group), under: settings)
             merges.removeAll { runs in runs.contains { isListed($0, byAncestorOf: state) } }
@@ -151,11 +155,11 @@ extension HistoryStore.Group {
         return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(purge) }
     }
 
-    /// The merges that are due, then the purges, then the trims.
+    /// The inputs of each rewrite that is due: first the merges, then the purges, then the trims.
     func merges(in scope: RunScope, under settings: HistorySettings) -> [[Run]] {
-        // A purge begins only when the durable snapshot includes the flush that ordered it, its
-        // generation. A fetched file may have been through a later purge already, and is left alone
-        // until the replica has reached that one.
+        // A purge begins only when the durable snapshot includes the flush that ordered it;
+        // `keptCount` is that snapshot's last flush. A fetched file may have been through a later
+        // purge already, and is left alone until the replica has applied that purge.
         let generation = purge?.generation ?? 0
         guard generation <= runs.keptCount, !isEnded else { return [] }
         let merges = runs.merges(under: settings).filter { runs in

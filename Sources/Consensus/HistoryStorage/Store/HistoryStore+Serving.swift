@@ -14,21 +14,23 @@ extension HistoryStore {
         let peer: RunPeer
     }
 
-    /// A history file that another replica is fetching. It stays on the disk when a merge replaces
-    /// it.
+    /// A history file that another replica is fetching. The file stays on the disk for that, even
+    /// if a merge replaces it.
     struct Loan: Sendable {
         let name: RunName
         let until: Instant
     }
 
-    /// How long a history file stays after a question for it: time enough to try the other
-    /// replicas.
+    /// How long a history file stays after a request for it. In this time the fetching replica can
+    /// try the other replicas and come back.
     private var loanDuration: Duration { settings.answerTimeout * Self.failuresMaximum }
 
     mutating func serve(
         _ question: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer, at now: Instant
     ) {
         let runs = groups[group]?.runs ?? RunSet()
+        // Besides the group's intact files, serve files of orphans (groups that have files here but
+        // no replica) that the group's leader wants.
         var others = orphanedRuns(wantedBy: group)
         if question.content.acceptsDamage { others += runs.damaged }
         var answer = HistoryMessage.Content.nothing
@@ -84,6 +86,7 @@ extension HistoryStore {
     func runsInUse(_ state: Group, at now: Instant) -> [RunName] {
         var names = state.loans.values.filter { $0.until > now }.map(\.name)
         // A loan ends when the last piece is requested, but a worker must still read that piece.
+        // That matters only if there are replaced files that wait to be removed (`lingering`).
         if !state.runs.lingering.isEmpty {
             for case .copying(let copying) in jobs.values { names.append(copying.name) }
         }

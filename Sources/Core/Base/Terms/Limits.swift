@@ -28,9 +28,11 @@ public enum Limits {
     public static let treeBytesMaximum = 256 << 20
     /// Znodes of the coordination tree, unless the configuration says otherwise.
     public static let znodesMaximum = 1_000_000
-    /// The longest that expired messages wait for a purge, so that the purge begins within a day.
+    /// The longest that expired messages wait for a purge. It is an hour less than a day, so that
+    /// the purge begins within a day of their expiry.
     public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
+    /// The most nodes of a cluster in this format. Older formats allow fewer.
     public static func nodesMaximum(in format: ClusterFormat) -> Int {
         if format.has(.twoByteLearnerCount) { return nodesMaximum }
         return format.has(.largeClusters) ? 256 : 100

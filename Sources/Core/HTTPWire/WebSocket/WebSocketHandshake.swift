@@ -39,8 +39,8 @@ public enum WebSocketHandshake {
     /// The same for the method and the fields of an HTTP/1.1 request.
     ///
     /// - Parameters:
-    ///   - subprotocols: the supported subprotocols. The first one that the client offers is
-    /// selected.
+    ///   - subprotocols: the supported subprotocols. Of these, the one that comes first in the
+    ///     client's offer is selected.
     ///   - values: returns the values of all fields with a name, in order.
     public static func answer(
         method: String, subprotocols: [String], values: (String) -> [String]

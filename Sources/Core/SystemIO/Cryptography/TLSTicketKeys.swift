@@ -12,8 +12,8 @@ public final class TLSTicketKeys: Sendable {
         let authentication: Bytes
     }
 
-    /// How long a ticket is valid, and how long its keys make new ones. Sockets stay open for
-    /// hours, and a client needs its ticket only when its socket has ended.
+    /// How long a ticket is valid, and how long its keys make new ones. It is this long because
+    /// connections stay open for hours, and a client uses its ticket only when it reconnects.
     static let lifetimeSeconds = 24 * 60 * 60
     static let nameBytes = 16
 

@@ -68,9 +68,10 @@ struct TicketCalls: Sendable {
         sha256 = try find("EVP_sha256")
     }
 
-    /// Each session of this context must get its keys with `use`. Returns whether it worked.
+    /// Sets the tickets' lifetime and the callback that supplies their keys, and returns whether
+    /// that worked. Each TLS session of this context must then get its keys with `use`.
     func install(in context: OpaquePointer) -> Bool {
-        // It returns the former lifetime.
+        // The result is the former lifetime, not a status.
         _ = setLifetime(context, TLSTicketKeys.lifetimeSeconds)
         let callback: Callback = { session, name, vector, cipher, code, isNew in
             let ticket = Ticket(
@@ -92,7 +93,8 @@ struct TicketCalls: Sendable {
     private func setKeys(for ticket: Ticket) -> Verdict {
         guard let given = data(ticket.session, Self.applicationData) else { return .failed }
         // Source: RFC 9325 §3.4. A ticket of TLS 1.2 holds the session's own secret, and anybody
-        // can record it. Keys that can be derived again would let a thief decrypt past traffic.
+        // can record it. Whoever later stole the secret of `TLSTicketKeys` could decrypt that
+        // traffic. So only TLS 1.3 has tickets.
         guard version(ticket.session) >= Self.version13 else { return .unknown }
         let keys: TLSTicketKeys = Unmanaged.fromOpaque(given).takeUnretainedValue()
         let now = SystemClock.now().wall
@@ -110,7 +112,8 @@ struct TicketCalls: Sendable {
                 ticket.cipher, aes256CBC(), nil, day.encryption.array, ticket.vector,
                 ticket.isNew ? 1 : 0) == 1
         else { return .failed }
-        // Source: RFC 8446 §C.4 — clients use a ticket of TLS 1.3 only once.
+        // Source: RFC 8446 §C.4 — clients use a ticket of TLS 1.3 only once, so they need a new
+        // one.
         return ticket.isNew ? .found : .foundAndRenew
     }
 }

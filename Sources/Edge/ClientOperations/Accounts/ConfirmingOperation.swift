@@ -39,9 +39,10 @@ struct ConfirmingOperation: RunningOperation {
         }
         let (recovery, address) = (account.access.recovery, email ?? account.email)
         if recovery.isConfirmed(address) { return .end(result) }
-        // Status 200 means that the account existed, so nothing may change. An address that the
-        // user has entered is confirmed only if the call names it, since it may just have changed.
-        // A `vouched` address is one that a server key or the operator has set.
+        // Status 200 instead of 201 means that the account to create existed already, so nothing
+        // may change. If the call names no address, confirm only one that a server key or the
+        // operator has set (`vouched`): the user may just have entered one that the caller has
+        // never seen.
         guard result.document.status != 200, email != nil || recovery.standing == .vouched,
             recovery.unconfirmed?.text == address
         else { return unconfirmed }

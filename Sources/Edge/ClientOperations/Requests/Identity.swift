@@ -8,8 +8,8 @@ public struct Identity: Hashable, Sendable {
     public let device: DeviceID
     /// Distinguishes the successive log-ins of one device.
     public var generation: UInt32
-    /// The token epoch under which the token was signed; nil for a server key. A new epoch
-    /// invalidates all earlier tokens.
+    /// A number that the token's signature covers; nil for a server key. `clusterctl token void`
+    /// changes the cluster's number, and so invalidates all earlier tokens.
     public var epoch: TokenEpoch?
 
     public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {

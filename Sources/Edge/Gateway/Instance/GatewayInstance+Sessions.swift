@@ -37,7 +37,8 @@ extension GatewayInstance {
             joining, home: homes.node(of: identity.user))
         connections.update(connection) { $0.identity = identity }
         if hello.receipts == .summary { receipts.sessions.beginSummaries(on: connection) }
-        // Only a user's token has an epoch and expires. The limit of a year avoids an overflow.
+        // A token without an epoch stands for a server key, which does not expire. The limit of a
+        // year avoids an overflow.
         if token.epoch != nil {
             let left = token.expires.milliseconds - now.wall.milliseconds
             sockets[connection]?.tokenExpiresAt =
@@ -100,8 +101,8 @@ extension GatewayInstance {
         guard case .joining(let joining)? = sockets[connection]?.stage else { return }
         if let session = sessions[connection], !session.isReceiving {
             sessions[connection]?.beginReceiving()
-            // Some nodes have not acknowledged the user yet, so their streams may leave out
-            // entries.
+            // Some nodes have not yet acknowledged that the user is connected here. So their
+            // streams to this node may leave out the user's entries.
             if session.change > connected.knownThrough {
                 announceBatch()
                 gaps.beginUncertain(session.user, until: session.change, connected)
@@ -121,6 +122,9 @@ extension GatewayInstance {
         // `welcome` also tells the device how many of its MLS key packages are left.
         let left: [KeyPackageCount] =
             if case .list(let all) = answer { all.keyPackages } else { [] }
+        // The client is up to date if all groups have answered, and nothing has changed in its
+        // chats, its account or its list of chats (whose changes `stream` counts). Its cursor must
+        // also be still valid, and not from the middle of a sync of several pages.
         guard case .list(let found) = answer, found.heads.isEmpty, found.missing.isEmpty,
             found.updates.isEmpty, !found.isOutdated,
             found.stream == cursor.stream, cursor.unfinished == nil

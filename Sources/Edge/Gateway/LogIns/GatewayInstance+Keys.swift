@@ -37,8 +37,8 @@ struct KeyCheck: Sendable {
 // membership group for its bot and its rights.
 extension GatewayInstance {
     static let onBehalfOf = "On-Behalf-Of"
-    /// How long a connection reuses a key's look-up for requests with the same head. Any revocation
-    /// of tokens ends that earlier.
+    /// How long a connection reuses a key's look-up for requests with the same request line and
+    /// headers. Any revocation of tokens ends the reuse earlier.
     private static let keyCheckLifetime: Duration = .seconds(60)
 
     func serverKey(of request: HTTPRequest) -> ServerKeyToken? {
@@ -81,9 +81,9 @@ extension GatewayInstance {
         request.serverKey = key
         if let user = call.user {
             try call.type.endpoint.checkRights(of: key, for: subject)
-            // The connection caches this call. Only a revocation tells the node that the user was
-            // disabled since, so the node must have read the list of revocations of the user's
-            // membership group.
+            // The connection caches this call. If the user is disabled meanwhile, the node learns
+            // that only through a revocation. So refuse the call until the node has read the
+            // revocations of the user's membership group.
             guard logIns.revoked.hasList(of: user) else { throw .listUnread }
             request.identity = Identity(user: user, device: Identity.nobody.device)
         } else {

@@ -48,7 +48,8 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// These are all message groups that stream. New sessions wait until each has begun.
+    /// Takes the full list of message groups whose streams this node needs. New sessions wait until
+    /// each of these streams has begun.
     public mutating func streamingGroupsChanged(
         to groups: [ReplicaGroupID], at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -88,7 +89,8 @@ extension GatewayInstance {
             presence.checkWatches(of: user, for: other, in: sessions)
             presence.checkWatches(of: other, for: user, in: sessions)
         }
-        // Skip `left`. The message group reports that too, in order with the chat's entries.
+        // Do not push that the user has left a chat. The message group reports that too, in order
+        // with the chat's entries.
         if case .left = update {
         } else if let change = UserChange(update) {
             push(.change(change), to: user)
@@ -96,9 +98,10 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// A user whose home node is gone gets gaps for recently active chats, because old clients
-    /// expect that. This takes the user's chat list, which names the message groups to ask. A
-    /// failed look-up is not retried, since the user has missed nothing: see `StreamGaps.homeLost`.
+    /// A user whose home node is gone gets a `gap` frame for each recently active chat, because
+    /// clients written for the first release expect that. `answer` has the user's chat list, which
+    /// names the message groups to ask. A failed look-up is not retried, since the user has missed
+    /// nothing.
     mutating func groupsFoundAfterLostHome(_ answer: ClusterResponse) {
         gaps.lostHomes.answered()
         if case .list(let found) = answer {
@@ -107,7 +110,7 @@ extension GatewayInstance {
         askForMissed()
     }
 
-    /// Sends the queries for what users have missed, as far as their limits allow.
+    /// Sends the queries for what users have missed, until too many are unanswered.
     mutating func askForMissed() {
         while let user = gaps.lostHomes.next() {
             ask(.list(ListRequest(user: user, since: [], before: nil, limit: 1)), .lostHome)

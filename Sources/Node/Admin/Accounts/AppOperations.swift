@@ -85,7 +85,8 @@ struct RevokeKeys: AdminOperation {
         let unknown = AdminError(code: "not_found", message: "no such bot or key")
         return switch response {
         case .membership(.revoked): [.audit, respond(input)]
-        // This may be the retry of a revocation that not all nodes know of yet.
+        // The request may be a retry whose first attempt has revoked the key. So answer only when
+        // all nodes know of all revocations so far.
         case .membership(.refused(.notFound)):
             [.run(AwaitRevocations(user: nil, change: change, then: [.refuse(404, unknown)]))]
         default: nil

@@ -29,7 +29,7 @@ struct ListNodes: AdminOperation {
 }
 
 /// Lists this node's replicas. On request each gets a digest, which is a hash of its whole state,
-/// so that operators can compare replicas.
+/// so that operators can compare replicas. The node keeps the digests for its later status reports.
 struct ListGroups: AdminOperation {
     static let route = AdminRoutes.groups
     let input: GroupsQuery
@@ -127,8 +127,8 @@ struct ChangeSetting: AdminOperation {
     let input: SettingsStatus.Setting
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        // The number of replicas must fit the nodes, so its change needs a report from each (a
-        // survey).
+        // Whether a new number of replicas is possible depends on the nodes, so first ask each for
+        // its status report (a survey).
         guard input.key == SettingsStatus.replicasKey else { return [.changeSetting(input)] }
         return [.survey(GiveOrder(.replicas(input.value), at: moment))]
     }

@@ -8,11 +8,12 @@ import Replication
 /// Rebuilds a group that has lost every replica, by creating a first one on this node from a backup
 /// or from nothing. It handles one group at a time.
 ///
-///     state ──▶ making ──▶ files ──▶ ready ──the tree has the recovery──▶ installing ──▶ done
+///     state ──▶ making ──▶ files ──▶ ready ──recovery written to the tree──▶ installing ──▶ done
 ///
 /// - Up to `ready`, only files have changed, and no replica reads them.
-/// - The tree has the new era before the log has the replica. So old replicas that return elect no
-///   leader (see `LostMajority`), and the new one never leads in their era.
+/// - The new era is written to the coordination tree before the replica is written to the
+///   write-ahead log. So old replicas that return elect no leader (see `LostMajority`), and the new
+///   one never leads in their era.
 /// - The log gets the replica in one batch, after its snapshot, history files and attachment parts
 ///   are durable. After a crash before that, the group is as lost as it was, and the operator runs
 ///   the command again. That attempt takes a later era than the one in the tree.
@@ -32,11 +33,13 @@ struct GroupRebuilder: Sendable {
     enum Directive: Sendable {
         /// Have a worker build the group's first state, and report `made`.
         case make(any MachineRestoration, rebuild: UInt64)
-        /// Tell `HistoryStore` which uploaded files to expect, or give it a piece of one.
+        /// Tell `HistoryStore` which uploaded files to expect, give it a piece of one, or have it
+        /// remove the group's other history files (`clear`).
         case supply(SupplyOrder)
         /// Remove the node's replica if it has no data.
         case removeEmptyReplica(ReplicaGroupID)
-        /// Record the replica in the write-ahead log. Report to `takeReplica`, or with `overtaken`.
+        /// Record the replica in the write-ahead log. Then call `takeReplica`, or report
+        /// `overtaken` if the node has got another replica of the group.
         case record(SuccessorImage, as: ReplicaID)
         /// Have a worker free this memory.
         case release(any Sendable)
@@ -107,7 +110,8 @@ struct GroupRebuilder: Sendable {
         if progress != .working { answer() }
     }
 
-    /// The log has a replica that began with a snapshot. Returns whether it is the rebuilt one.
+    /// Call it when the write-ahead log has recorded a replica that begins with a snapshot. If that
+    /// is the rebuilt replica, this ends the rebuild and returns true.
     mutating func takeReplica(_ replica: ReplicaID, of group: ReplicaGroupID) -> Bool {
         guard installing == group, plan?.replica == replica else { return false }
         end(as: .done)

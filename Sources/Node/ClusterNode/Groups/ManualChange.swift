@@ -29,6 +29,8 @@ enum ManualChange: Sendable {
         let outcome = trial.change(change, unableToStore: unableToStore, at: now, into: &unused)
         guard case .accepted = outcome else { return }
         let after = trial.configuration.voterNodes
+        // The tables have no assignment for the group yet. Until they do, a change of voters gets
+        // the refusal that means "try again soon".
         guard let current = group.assignment else {
             if after != before { self = .refuse(.nothingCommittedInTerm) }
             return
@@ -36,13 +38,13 @@ enum ManualChange: Sendable {
         var wanted = Set(current.voters).subtracting(before.filter { !after.contains($0) })
             .union(after.filter { !before.contains($0) })
         switch change {
-        // The node may be a learner that is assigned as the target of a move, so take it out.
+        // The node may still be a learner that the assignment wants as a voter, so take it out.
         case .remove(let node): wanted.remove(node)
         case .setVoters: wanted = Set(after)
         case .addLearner, .promote, .demote, .swap: break
         }
         guard wanted != Set(current.voters) else { return }
-        // A move or a split is still in progress.
+        // Refuse while the voters have not reached the last assignment, or a split is in progress.
         guard before == current.voters, current.successors.isEmpty else {
             self = .refuse(.changeRunning)
             return

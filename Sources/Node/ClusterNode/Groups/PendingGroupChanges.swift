@@ -84,8 +84,9 @@ package struct PendingGroupChanges: Sendable {
             let message = "\(group.id) is being split: change its successors when it is retired"
             return GroupRefusal("change_running", message)
         }
-        // Refuse to leave half of the planned voters or fewer. Moving a replica by hand may leave
-        // one voter fewer for a while, but beyond that the loss of a node could lose the group.
+        // Refuse to leave half of the voters that the group should have, or fewer. Moving a replica
+        // by hand may leave one voter fewer for a while, but beyond that the loss of a node could
+        // lose the group.
         guard !change.allowsFewerReplicas, change.action == .demote || change.action == .remove,
             let planned = group.wantedVotersCount, let voters = group.raft?.configuration.voters,
             voters.contains(where: { $0.node == change.node })
@@ -119,8 +120,8 @@ package struct PendingGroupChanges: Sendable {
         return .send(GroupMessage(.createReplica, of: group.id, to: node))
     }
 
-    /// A node has a replica that the group does not contain. If an operator waits for it, it is
-    /// proposed as a learner. Otherwise the tables decide.
+    /// A node reports a replica that the group's configuration lacks. If an operator waits for it,
+    /// it is proposed as a learner. Otherwise it becomes one only if the tables want it there.
     mutating func replicaWasCreated(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective]
     {
         let waiting = take(.awaitsReplica, of: group.id) { $0.change.node == member.node }
@@ -174,7 +175,8 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
-    /// The recovery was written into the tables or not. If it was, `LostMajority` does the rest.
+    /// Takes the result of writing an operator's recovery into the tables. Only a failure is
+    /// answered here; after a success, `LostMajority` carries out the recovery.
     mutating func recoveryWriteFinished(
         of group: ReplicaGroupID, _ error: ZooKeeperError?, for connection: ConnectionID
     ) -> [ChangeReply] {

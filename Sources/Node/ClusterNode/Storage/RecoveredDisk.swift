@@ -13,14 +13,16 @@ struct RecoveredDisk {
     /// The files as they will be once `directives` have been carried out.
     private(set) var files: StoredFiles
     private(set) var recovery: Recovery
-    /// The cluster id, the node list and the log positions that the disk has.
+    /// The cluster id and the node list on the disk, and the file `marks`, which records how far
+    /// this node's and its peers' logs have reached.
     let point: StartingPoint
     /// The groups' snapshots.
     var images: SortedMap<ReplicaGroupID, SnapshotImage>
-    /// The steps that bring back a log which was set aside as rolled back, if an operator has named
-    /// it with `--keep-log`.
+    /// A node that finds its disk rolled back to an older copy sets its log aside. These steps
+    /// rename that log's files back, if an operator has named it with `--keep-log`.
     private let renames: [StorageDirective]
-    /// The steps that record that this start has found damage.
+    /// If this start has found damage, the steps that create a marker file, so that later starts
+    /// also keep the log's old segments.
     private let marking: [StorageDirective]
 
     /// - Parameter reports: gets an observation for each unreadable file, even if the start fails.
@@ -56,7 +58,8 @@ struct RecoveredDisk {
     /// Whether the disk has no replica.
     var isEmpty: Bool { recovery.groups.isEmpty }
 
-    /// What the node says about its disk, and what must reach the disk before it takes part.
+    /// The observations about the disk, and the writes that the node must make before it takes part
+    /// in the cluster.
     var directives: [NodeDirective] {
         recovery.observations(on: plan.node, of: point.clusterID).map(NodeDirective.observe)
             + [.storage(.log, renames + marking + recovery.directives)]

@@ -30,13 +30,14 @@ struct WantedVoters: Sendable {
 
 /// What the node list and the settings expect of nodes and groups.
 extension ClusterTables {
-    /// Whether an operator has drained the node, or removes it.
+    /// Whether an operator has drained the node, or is removing or has removed it.
     func isDrained(_ node: NodeID) -> Bool { roster[node]?.state ?? .active != .active }
 
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
-    /// The groups that should serve: during a split that is the parent until the new partition map
-    /// is published, and the successors afterwards. Nil until the tables have a node list.
+    /// The groups that should serve: during a split that is the parent until the controller has
+    /// written the new partition map into the tables, and the successors afterwards. Nil until the
+    /// tables have a node list.
     var plannedGroups: [PlannedGroup]? {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)

@@ -42,7 +42,9 @@ extension ReplicaSet {
 extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
     ///
-    /// - Parameter id: the cluster id, as far as this node knows it.
+    /// - Parameters:
+    ///   - id: the cluster id, as far as this node knows it.
+    ///   - newClusterNonce: the random nonce that completes `id` if that has none yet.
     init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newClusterNonce: UInt64) {
         self.init()
         clusterID = id.completed(by: ClusterID(origin: 0, nonce: newClusterNonce))

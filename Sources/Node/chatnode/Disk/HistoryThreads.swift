@@ -27,6 +27,7 @@ struct HistoryThreads {
     init(
         in folder: Folder, settings: HistorySettings, results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
+        // `sharers` divides the memory for caches among the readers.
         let worker = HistoryWorker(settings: settings, sharers: Self.readersCount)
         readers = try (0..<Self.readersCount).map { (_) throws(SystemCallFailure) in
             try HistoryThread(worker, in: folder, results: results)

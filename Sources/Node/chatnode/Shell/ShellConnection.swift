@@ -56,6 +56,7 @@ final class ShellConnection: Pollable {
     /// The backlog that the node was told last.
     var reportedBacklog = 0
 
+    /// What the poll has reported, and no read has taken yet.
     var input = UnreadInput()
     /// Whether it is in the shell's list of clients to read in this iteration, `readyClients`.
     var isListed = false
@@ -74,6 +75,7 @@ final class ShellConnection: Pollable {
     var isQueued = false
     /// Its virtual time in that queue. The connection with the lowest tag is read first.
     var tag = Int64.min
+    /// Classifies the client by its last reads, and chooses the size of the next one under load.
     var reads = ReadPattern()
     /// True during a read whose messages the node must refuse, because they have waited too long on
     /// an overloaded node.
@@ -94,8 +96,9 @@ final class ShellConnection: Pollable {
 
     var speaksHTTP: Bool { port == .client || port == .admin }
 
-    /// Whether closing it now would be a refusal: it is a peer that the node has never answered, or
-    /// a ZooKeeper client that was neither read nor answered.
+    /// Whether the node, if it closes this connection now, turns it away (`Phase.refused`). That is
+    /// so for an incoming peer that it has never answered, and a ZooKeeper client that it has
+    /// neither read nor answered.
     var isUnwelcome: Bool {
         host != nil && !wasAnswered && (port == .peer || port == .coordination && !wasRead)
     }
@@ -119,7 +122,8 @@ final class ShellConnection: Pollable {
         return interest
     }
 
-    /// Whether the client must be read or dropped, and is not yet listed for that.
+    /// Whether the client must be read or dropped, and is not yet in `readyClients` or the
+    /// `FairQueue`.
     var needsListing: Bool {
         guard port != .peer, !isListed, !isQueued, !isHandedOver else { return false }
         return input.isBroken || input.isReadable && wantsBytes

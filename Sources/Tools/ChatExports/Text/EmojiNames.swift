@@ -10,8 +10,10 @@ enum EmojiNames {
                 let name = scalar.properties.name
             else { continue }
             let words = name.lowercased().split { " -".contains($0) }
+            // U+FE0F makes a character that is normally drawn as text appear as an emoji.
             let emoji = String(scalar) + (scalar.properties.isEmojiPresentation ? "" : "\u{FE0F}")
             table[words.joined(separator: "_")] = emoji
+            // A name also works without these words: "grinning" for "grinning face".
             let short = words.filter { !["face", "sign", "symbol"].contains($0) }
             shortened[short.joined(separator: "_")] = emoji
         }
@@ -62,6 +64,8 @@ enum EmojiNames {
                 if bytes[place] == UInt8(ascii: "`") { isCode.toggle() }
                 if bytes[place] <= 0x20 { start = nil }
                 guard bytes[place] == UInt8(ascii: ":"), !isCode else { continue }
+                // Skip a name with a letter or digit beyond both of its colons, and one that
+                // follows `::`, unless the first of these colons has ended a replaced name.
                 guard let from = start, !isWord(from - 1) || !isWord(place + 1),
                     from <= copied || bytes[from - 1] != UInt8(ascii: ":"),
                     let new = emoji(named: String(decoding: bytes[from + 1..<place], as: UTF8.self))

@@ -18,9 +18,9 @@ struct HistoryTransfer {
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
-    /// For each captured group, which flushes are its own. After a restore or a recovery, a group
-    /// makes some flushes again with other messages, and the older files with those numbers must
-    /// not be used.
+    /// For each captured group, what decides whether a history file belongs to the group's history.
+    /// After a restore or a recovery, a group makes some flushes again with other messages, and the
+    /// older files with those numbers must not be used.
     var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
     /// The history files that only the target had intact during the last `copy`.
@@ -92,9 +92,9 @@ struct HistoryTransfer {
         }
     }
 
-    /// Throws if a node has yet to write one of the missing flushes, because they are then not
-    /// lost. A node offers such a file from memory only if it has captured the group, and never
-    /// with a program from before format 7.
+    /// Checks that the missing flushes are really lost. Throws if a node has one in memory, and has
+    /// yet to write its file. The backup cannot always get such a file: only the node that has
+    /// captured the group serves it from memory, and not if its program is from before format 7.
     private static func expectLoss(
         of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
     ) throws(ControlFailure) {
@@ -126,7 +126,8 @@ struct HistoryTransfer {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
                     throw .bad("\(node.id) calls \"\(file.name)\" a run")
                 }
-                // A node's damaged copy is useless, so only the target may have this file intact.
+                // A node's damaged copy is useless, so only the target (`folder`) may have it
+                // intact.
                 choice.add(Run(name, bytes: file.bytes), at: file.isDamaged ? .folder : holder)
             }
         }
@@ -170,6 +171,7 @@ struct HistoryTransfer {
     private mutating func obtain(
         _ run: Run, first: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {
+        // Tell the nodes that the backup still runs.
         try session.keep()
         guard !target.has(run) else { return nil }
         var reasons: [String] = []

@@ -12,8 +12,9 @@ final class Bucket: ObjectStore {
         let path: String
     }
 
-    /// The largest manifest, state or list of erasures that is read. It equals the limit for
-    /// uploads, so that all that can be written can be read.
+    /// The size limit for objects that are read into memory: a backup's manifest, a replica group's
+    /// state, or a list of erasures. It equals the limit for uploads, so that all that can be
+    /// written can be read.
     private static let readBytesMaximum = SeriesWriter<Bucket>.fileBytesMaximum
     /// Bounds a listing. A page has 1,000 objects, and the largest manifest names 149 million
     /// attachment parts.
@@ -27,7 +28,8 @@ final class Bucket: ObjectStore {
 
     let address: BucketAddress
     /// The running backup's right to change the bucket. It is renewed while requests run, because
-    /// one upload can take so long that the nodes would otherwise forget the backup.
+    /// the nodes grant it only to the running backup, and would forget that backup during one long
+    /// upload.
     var lease: BackupLease?
     /// Set once a response has said that a lifecycle rule of the bucket will delete an object. It
     /// is the first such announcement.

@@ -17,8 +17,8 @@ struct NodeReadyCommand: Command {
             JSON: {node, ready, status}; node is null if the address does not tell it.
             """)
 
-    /// With `--whole`, the node counts as ready only once all its replicas have caught up since its
-    /// start.
+    /// With `--whole`, the node counts as ready only if, at some time since its start, all its
+    /// replicas were voters that had caught up and had all their history.
     private let query: ReadinessQuery
 
     init(_ arguments: CommandArguments) {
@@ -44,7 +44,8 @@ struct NodeReadyCommand: Command {
     /// asked by address, because that release does not send it.
     private func ask(_ options: GlobalOptions) throws(ControlFailure) -> (NodeAnswer, NodeID?) {
         let (access, call) = (try ClusterAccess(options), AdminRoutes.readiness(query))
-        // The probe is open to anybody, so one address needs neither the token nor the node list.
+        // Anybody may ask whether a node is ready, so a single `--address` needs neither the admin
+        // token nor the node list.
         if options.node == nil, let named = access.addresses?.endpoints, named.count == 1 {
             var node = access.configuration.nodes[0]
             (node.host, node.adminHost) = (named[0].host, named[0].host)

@@ -67,7 +67,7 @@ struct Workload {
             $0.rawValue, "N", help: "\($0.rule.help) (default: \(Int($0.rule.usual)))")
     }
 
-    /// Whether old files move into a bucket.
+    /// Whether old attachments move into an S3 bucket.
     let hasBucket: Bool
     private var given: [Input: Double] = [:]
 
