@@ -16,7 +16,7 @@ struct ChatPosition: Hashable, Sendable {
     var lastOther = SequenceNumber.zero
     /// The last flush with entries of the chat; 0 before the first.
     var flush: UInt64 = 0
-    /// How far the chat's index of edits, deletions, reactions and pins has come.
+    /// The counters of the index that finds a message's edits, deletions, reactions and pins.
     var amendments = AmendmentPosition()
 
     /// The `ord` at an earlier position, if only messages lie in between.

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Finds out what `apply` would answer to a post, and changes nothing. An app's server can check
+/// Finds out what the state machine would answer to a post, and changes nothing. A post is the
+/// command that adds a message, an edit, a deletion, a reaction or a pin. An app's server can check
 /// each message before it is added. A gateway does this dry run first, so that the app is asked
 /// only about posts that the chat would accept.
 struct DryRun: EntryReading {

@@ -3,13 +3,14 @@ import ClientCore
 // Messages, edits, deletions, reactions and pins. They are sent over the WebSocket, and retried
 // until they are stored. Each call returns only then.
 //
-// `requirePrivacyCalls()` checks that the cluster has finished its upgrade to format 3. Older nodes
-// would ignore the fields that this format has added.
+// A call that needs a field of cluster format 3 begins with `requirePrivacyCalls()`, which checks
+// that the cluster has finished that upgrade. Older nodes would ignore the field.
 extension RookeryClient {
     /// Sends a message, and returns when a majority of the replicas has stored it, however long the
     /// cluster is unreachable. The chat gets it once. To keep the order of two messages, await the
-    /// first. With `ClientOptions.folder`, the message is still sent after the call has thrown
-    /// `closed` or `cancelled`, by this client or by the next one that uses the folder.
+    /// first. With `ClientOptions.folder`, the message is first saved in that folder on the device.
+    /// This client, or the next one that uses the folder, then sends it even if the call has thrown
+    /// `closed` or `cancelled`.
     @discardableResult
     public func send(
         _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
@@ -102,8 +103,8 @@ extension RookeryClient {
         (extras.type, extras.data) = (message.type.map { Bytes($0) }, message.data?.encoded())
         (extras.thread, extras.ciphertext) = (message.thread, message.sealed.map { Ciphertext($0) })
         extras.ciphertext?.inEpoch = message.inEpoch
-        // `seen` moves the read position only in the message's thread, or only in the main
-        // conversation.
+        // `seen` says how far the sender has read. Limit it to where the message goes: its thread,
+        // or else the main conversation.
         (draft.seen, extras.limitsSeenToColumn) = (message.seen, message.seen != nil)
         guard extras != MessageExtras() else { return draft }
         draft.extras = extras

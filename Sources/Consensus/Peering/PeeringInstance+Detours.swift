@@ -6,7 +6,7 @@ import Base
 ///     dialer                     helper                     acceptor
 ///       ── detour: acceptor, nonce ─▶        (over their open link)
 ///       ── hello with this nonce ───▶  ── hello ───────────────▶
-///       ◀═══════ challenge, proof, welcome, sections ══════════▶
+///       ◀═══════ challenge, proof, welcome, messages ══════════▶
 ///
 /// The helper passes bytes on as they are. The two others authenticate each other as on a direct
 /// connection, so they need not trust the helper.

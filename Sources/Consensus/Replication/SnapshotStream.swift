@@ -14,8 +14,8 @@ struct SnapshotStream: Hashable, Sendable {
     /// A snapshot file has this CRC-32C of `body` in its header.
     let bodyChecksum: UInt32
 
-    /// Takes bytes that agree with `checksum` already. Without `bodyChecksum` it computes the
-    /// checksum of the whole body. That is slow, so only a worker thread may do it.
+    /// The caller must have verified `bytes` against `checksum`. Without `bodyChecksum`, this
+    /// computes the checksum of the whole body. That is slow, so only a worker thread may do it.
     init(_ bytes: Bytes, checksum: UInt32, bodyChecksum: UInt32? = nil) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         configuration = try reader.read()

@@ -13,9 +13,10 @@ import Settings
 /// against an absent node.
 struct ClusterWatch: Sendable {
     private(set) var tables: DecodedTables?
-    /// Since when each node has been registered or absent.
+    /// Since when each node has been registered in the tree as running, or has been absent.
     private(set) var nodes: NodeWatch
-    /// The delays of moves and splits.
+    /// The times on which moves of replicas and splits depend, such as since when a node's disk has
+    /// been low.
     private(set) var balance: BalanceWatch
     private(set) var pausedAt: Instant?
     /// How far the watch's clock is behind that of the node.
@@ -36,6 +37,8 @@ struct ClusterWatch: Sendable {
         pausedAt = nil
     }
 
+    /// Decodes the tables from the present tree, and records what has changed.
+    ///
     /// - Returns: the nodes that began to flap, that is, to disconnect too often.
     mutating func update(_ facts: ControllerFacts, at now: Instant) -> [NodeID] {
         let next = DecodedTables(facts, after: tables)

@@ -32,7 +32,7 @@ public struct ControllerInstance: Sendable {
 
     private let planner: ControllerPlanner
     private let settings: ControllerSettings
-    /// Nil until this node has seen the present tree for the first time.
+    /// Nil until this node's replica of the tree has been up to date for the first time.
     private var watch: ClusterWatch?
     private var leading: Leading?
     /// Stored, because comparing `leading` with nil copies it.
@@ -156,6 +156,7 @@ public struct ControllerInstance: Sendable {
             nextDeadline = retryAt
             return
         }
+        // `planner.record` updates a node's record in the node list.
         let change =
             tableChange(tables)
             ?? ringChange(tables, at: now, &deadlines)
@@ -173,7 +174,10 @@ public struct ControllerInstance: Sendable {
         nextDeadline = deadlines.min()
     }
 
-    /// The next change that depends only on the tree, and not on a grace period or a rate limit.
+    /// The next change that depends only on the tree, and not on a grace period or a rate limit. In
+    /// this order, it creates missing znodes, writes the cluster's id, enters the successors of a
+    /// split in the partition map, deletes the assignment of a split group, or marks a leaving node
+    /// as gone.
     private func tableChange(_ tables: DecodedTables) -> ControllerChange? {
         if let change = planner.bootstrap(tables, epochSeen: epochSeen) { return change }
         if let change = planner.identification(tables) { return change }

@@ -25,7 +25,8 @@ public struct HookSettings: Hashable, Sendable {
     public static let entryKinds = [
         "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
     ]
-    /// The question whether a message may be published. Its hook gets no other events.
+    /// Asks the app's server whether a user's message may be stored. A hook with this event gets no
+    /// other events.
     public static let check = "check"
     /// The events that one hook may combine.
     public static let kinds =

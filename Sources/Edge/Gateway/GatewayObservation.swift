@@ -7,7 +7,8 @@ public enum GatewayObservation: Hashable, Sendable {
     /// - Parameter account: nil for a name that no account can have. Such a name is not logged,
     ///   because people type their passwords into that field.
     case logInRejected(account: String?, from: String)
-    /// The web client cannot move to this node, whose URL has an IPv6 address.
+    /// The web client cannot reconnect to the given node, because that node's URL has an IPv6
+    /// address.
     case nodeNeedsName(NodeID, url: String)
     /// A code that resets a password could not be given to the mail server or to a webhook.
     case resetCodeUndelivered(UserID, reason: String)

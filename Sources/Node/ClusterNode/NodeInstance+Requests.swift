@@ -117,7 +117,7 @@ extension NodeInstance {
     ///
     /// Only the requests that clients make directly are unlimited in number. Marks are merged into
     /// a few commands, and the rest has a limit of its own or follows from commands that were
-    /// carried out.
+    /// carried out. A chat list counts as the node's own if an operator has asked for it.
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
         switch purpose {
         case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step: .user
@@ -148,6 +148,7 @@ extension NodeInstance {
             } else if peers.isOpen(node, .bulk) {
                 peers.send(request, to: node)
             } else {
+                // There is no link to that node. Treat that as its answer that it does not lead.
                 router.received(
                     .notLeader(leader: nil), for: request.request, to: request.group,
                     from: node, at: moment.monotonic)
@@ -155,6 +156,7 @@ extension NodeInstance {
         case .reply(let result, let requester, let group):
             peers.send(result, to: requester, of: group)
         case .handedOver(_, let successors):
+            // A split group has answered all its requests, so new ones go to its successors.
             tables.route(to: successors)
             router.follow(tables, replicas: replicas, at: moment.monotonic)
         case .finished(let purpose, let result, let request):
@@ -166,15 +168,16 @@ extension NodeInstance {
     mutating func handleRequest(_ request: RoutedRequest, from node: NodeID, at moment: Moment) {
         let requester = Requester(
             node: node, request: request.request, isDeferrable: request.isDeferrable)
-        // A split is committed, so any replica that has applied it may tell the sender.
+        // If the group was split, name its successors. A replica applies only a committed split, so
+        // it may answer even if it does not lead.
         var end = replicas.end(of: request.group)
         if isPlanted(.endedGroupAnswersRead) { end = nil }
         if let end {
             let result = RequestResult.ended(successors: end.successors)
             return refuse(requester, with: result, in: request.group, at: moment)
         }
-        // A stopping node still serves its own reads of the tree, because its ZooKeeper session can
-        // close only after those reads.
+        // A stopping node still serves its own queries to the coordination group, because its
+        // ZooKeeper session can close only after those reads.
         let isOwnTreeRead: Bool =
             node == plan.node && request.group == GroupNumbers.coordination
             && request.kind == .query
@@ -211,9 +214,10 @@ extension NodeInstance {
         }
     }
 
-    /// Refuses a request that has not reached a replica. This must not go through `reply`: the
-    /// outbox would take the refusal of a retry for the result of the original, and would then let
-    /// the original's real result pass without waiting.
+    /// Refuses a request that has not reached a replica. This must not go through the node's
+    /// `reply`, where the outbox holds back the result of a change of members until the message
+    /// group has applied it. The outbox would take the refusal of a retry for the result of the
+    /// original, and would then not hold back the original's real result.
     private mutating func refuse(
         _ requester: Requester, with result: RequestResult, in group: ReplicaGroupID,
         at moment: Moment
@@ -230,8 +234,9 @@ extension NodeInstance {
     }
 
     /// Decodes the router's result and passes it on. The acknowledgement of a message that was not
-    /// retried takes a shorter path. If the router has retried a message, `excuseRepeat` corrects
-    /// the answer, because the first attempt may have stored it.
+    /// retried takes a shorter path. If the router has retried a message, its first attempt may
+    /// have stored it. `excuseRepeat` then corrects the answer, so that the client is not told of a
+    /// duplicate or a refusal that only the retry has caused.
     private mutating func requestFinished(
         _ purpose: RequestPurpose, _ result: RequestResult, _ submitted: SubmittedRequest,
         at moment: Moment

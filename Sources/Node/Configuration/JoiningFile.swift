@@ -3,8 +3,9 @@ import Base
 /// The configuration file of a node that joins a running cluster.
 ///
 /// The cluster refuses a node whose hooks or keys differ from its own, so the file is a copy of a
-/// running node's file. Its `nodes` has only the new node. It loses `shards`, and gets `seeds`: the
-/// addresses of running nodes through which to join. Comments are lost.
+/// running node's file. Its `nodes` has only the new node. It gets `seeds`: the addresses of
+/// running nodes through which to join. It loses `shards`, the number of message groups, because
+/// the cluster has its groups already. Comments are lost.
 public struct JoiningFile: Sendable {
     private static let columnsMaximum = 100
 
@@ -29,7 +30,8 @@ public struct JoiningFile: Sendable {
         return try ConfigurationReader.root(of: bytes, file: path).members
     }
 
-    /// Throws if a file could not name this node, as for a mistyped host or a port used twice.
+    /// Throws if this node's entry would make a configuration file invalid, as with a mistyped host
+    /// or a port used twice.
     public static func check(_ node: NodeConfiguration) throws(ConfigurationFailure) {
         let text = """
             { cluster: "new", stateDirectory: ".", seeds: ["seed:1"], nodes: [\(entry(of: node))] }

@@ -1,12 +1,13 @@
 import Base
 
 /// The key that signs tokens, and the keys that are also accepted during a rotation, which replaces
-/// that key without logging anybody out.
+/// that key without logging anybody out. A rotation has three steps: nodes accept a new key, then
+/// they sign with it and still accept the old one, and at last they drop the old one.
 ///
-/// If the key leaks, replacing the file `tokens` must void all tokens, even in the middle of a
-/// rotation. So another key is accepted only together with the `tokens` that it was rotated with.
-/// The file `tokens-rotation` has a hash of each such pair. Earlier versions neither write nor read
-/// that file. Without it, another key is accepted unless `tokens` was written later.
+/// If the signing key leaks, replacing its file `tokens` must invalidate all tokens, even in the
+/// middle of a rotation. So another key is accepted only together with the signing key that it was
+/// rotated with. The file `tokens-rotation` has a hash of each such pair. Earlier releases neither
+/// write nor read that file. Without it, another key is accepted unless `tokens` was written later.
 struct TokenKeys {
     /// The key that will sign tokens.
     static let nextFile = "tokens-next"
@@ -35,7 +36,8 @@ struct TokenKeys {
     private mutating func acceptedKey(in other: SecretFile) throws(SecretsFailure) -> Bytes? {
         guard !other.isMissing else { return nil }
         let key = try other.key()
-        // The two keys are equal after an interrupted step, or after a copy that removed no files.
+        // The two keys are equal after an interrupted step, or if the directory was copied over an
+        // older one whose `tokens-next` stayed.
         guard key != signing else { return nil }
         let pairs = file(Self.pairsFile)
         let cause: String
@@ -94,8 +96,8 @@ struct TokenKeys {
         try file(Self.pairsFile).replace(lines: keys.map(pair(with:)))
     }
 
-    /// Removes the other keys. An empty list of pairs stays, so that a copy of the directory also
-    /// ends the rotation on a machine that keeps the removed files.
+    /// Removes the other keys, and leaves an empty file of pairs. Copying the directory to another
+    /// machine may leave the old key files there. The empty file makes that machine ignore them.
     static func endRotation(in directory: String) throws(SecretsFailure) {
         let keys = [nextFile, previousFile].map { SecretFile($0, in: directory) }
         guard keys.contains(where: { !$0.isMissing }) else { return }

@@ -1,15 +1,15 @@
 public import Base
 import ChatTypes
 
-/// The app's answer to the hook event `check`, which asks whether a message may be published.
+/// The app's answer to the hook event `check`, which asks whether a message may be stored.
 public enum CheckAnswer: Hashable, Sendable {
     case accept
-    /// Publish the message with these changes. A field that is nil stays as the sender gave it.
+    /// Store the message with these changes. A field that is nil stays as the sender gave it.
     case change(text: Bytes?, data: Bytes?)
     /// The app wants a change that is not valid, for the reason in the text. The original must not
-    /// be published then.
+    /// be stored then.
     case invalidChange(String)
-    /// Do not publish the message. The reason is for the sender, and is nil or not empty.
+    /// Do not store the message. The reason is for the sender, and is nil or not empty.
     case refuse(reason: String?)
 
     public static let reasonBytesMaximum = 256
@@ -36,8 +36,8 @@ public enum CheckAnswer: Hashable, Sendable {
     /// Looks for a refusal or a change in an answer that is not valid JSON.
     ///
     /// A sender can make the app's JSON invalid, for example with an emoji at the place where the
-    /// app cuts a text. That must not turn a refusal into a failed check, because a failed check
-    /// may publish the message.
+    /// app cuts a text. That must not turn a refusal into a failed check, because the operator
+    /// may have chosen to accept messages whose check fails.
     private static func objection(inInvalid bytes: Bytes) -> CheckAnswer? {
         guard bytes.array.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") else { return nil }
         let strings = bytes.split(at: UInt8(ascii: "\""), maximum: .max)

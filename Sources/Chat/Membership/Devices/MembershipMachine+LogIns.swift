@@ -2,15 +2,16 @@ internal import Base
 internal import MembershipWire
 internal import Settings
 
-// Opens, refreshes and ends log-ins, as the `Device` decides.
+// Opens, refreshes and ends log-ins. `Device` has the rules, and this file applies its outcomes.
 //
 // An `index` is a user's position in `users`, and a `place` is a position among that user's
 // devices. Tokens name their log-in by a number, its generation. `terms` has the client's address
-// and the age limit, and is nil in commands from before format 4.
+// and the age at which a log-in ends, and is nil in commands from before format 4.
 extension MembershipMachine {
-    /// A log-in with a password, as formats 2 and 3 send it. `mark` identifies the hash that the
-    /// node has checked. The command cannot carry a one-time code, so it is refused if the second
-    /// factor is on.
+    /// A log-in with a password, as formats 2 and 3 send it. `mark` identifies the password hash
+    /// that the serving node has checked, so the log-in is refused if the password has changed
+    /// since. The command cannot carry a one-time code, so it is also refused if the second factor
+    /// is on.
     mutating func logIn(
         _ index: Int, _ device: DeviceID?, _ mark: PasswordMark,
         into effects: inout [MembershipEffect]

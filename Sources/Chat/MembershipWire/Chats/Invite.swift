@@ -47,7 +47,8 @@ public struct InviteQuery: Hashable, Sendable {
     /// The caller's time, by which invites expire. Log time would not do, because it stands still
     /// while no command arrives.
     public var time: WallTime
-    /// Whether the user is the bot of a server key that manages all chats.
+    /// Whether the caller is a server key that may manage all chats without being a member. `user`
+    /// is then its bot.
     public var isByKey = false
 
     public init(chat: ChatID, user: UserID, secret: InviteSecret?, time: WallTime) {
@@ -93,6 +94,8 @@ extension Invite: ByteCodable {
 extension InviteQuery: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user)
+        // This writes one byte for a server key and nothing for a user, so that the queries of
+        // users keep the encoding of earlier formats.
         writer.writeKeyMark(if: isByKey)
         writer.write(secret, time)
     }

@@ -1,6 +1,6 @@
 internal import Base
 
-/// Which history files the purges of a group must rewrite. Each purge covers the files from some
+/// Which history files the purges of a group must rewrite. Each purge rewrites the files from some
 /// flush on, its "lowest flush". For a full purge that is 0.
 ///
 /// A replica that was offline learns only the newest state, so a purge of only the newer files must
@@ -24,7 +24,8 @@ struct PurgeExtents: Sendable {
         lowestFlushes[generation] = lowestFlush
     }
 
-    /// How far back files must be rewritten if they have had all purges up to `flush`.
+    /// The lowest flush that any purge with a generation above `flush` reaches. A history file that
+    /// has missed these purges must be rewritten if it has that flush or a later one.
     ///
     /// - Precondition: `flush < generation`.
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {

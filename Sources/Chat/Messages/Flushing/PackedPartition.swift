@@ -35,7 +35,7 @@ struct PackedPartition: Sendable {
         }
     }
 
-    /// The memory that it takes, without large chats.
+    /// The memory of `bytes` and `starts`. The copies in `unpacked` are not counted.
     var bytesCount: Int { bytes.count + 4 * starts.count }
 
     var ids: [ChatID] { starts.indices.map(chat(at:)) }
@@ -81,7 +81,8 @@ struct PackedPartition: Sendable {
         }
     }
 
-    /// A copy with new rows for the chats that have changed before this flush.
+    /// A copy with new rows for the chats in `changed`, as they are after the flush with this
+    /// number.
     func updated(with changed: MessagePartition, by flush: UInt64) -> PackedPartition {
         guard !changed.chats.isEmpty else { return self }
         var packed = PackedPartition()

@@ -4,8 +4,8 @@ internal import MessageWire
 
 // Finds messages among other entries, such as reactions and joins. `ord` counts the messages, so a
 // message is the first entry with its `ord`. A search by `ord` thus skips n other entries in about
-// 2 log n steps. `load` reads from the history files. For an entry that cannot be read, its
-// `FlushedPlace` is thrown.
+// 2 log n steps. `load` reads from the history files. If an entry cannot be read, the error
+// (`FlushedPlace`) says where that entry is stored.
 extension EntryCursor {
     /// When the backward search has doubled its step to this size, it tries a shortcut.
     private static let longStep: UInt64 = 16

@@ -4,15 +4,14 @@ internal import MessageWire
 /// Reads the entries of some spans in their order, as far as they fit one answer. Edits and
 /// deletions are applied, and reactions are left out. A span is a range of one chat's entries.
 /// Hooks use this to get the entries that they have yet to process. `load` reads from the history
-/// files. For an entry that cannot be read, its `FlushedPlace` is thrown.
+/// files. If an entry cannot be read, the error (`FlushedPlace`) says where that entry is stored.
 struct SpanReading: EntryReading {
     private static let entriesMaximum = 1_000
     private static let bytesMaximum = 256 << 10
 
     let sources: [(span: ChatSpan, history: ChatHistory)]
 
-    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
-    /// worker thread does.
+    /// A worker thread always answers this query, even if all entries are in memory.
     var isQuick: Bool { false }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

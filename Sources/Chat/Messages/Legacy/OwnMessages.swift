@@ -7,8 +7,8 @@ internal import MessageWire
 
 extension ChatState {
     /// Records that the newest entry is the member's own message. Returns how that has moved the
-    /// member's positions, if at all. It does nothing in a chat that follows the newer rules, and
-    /// so has the list `recent`.
+    /// member's positions, if at all. It does nothing in a chat that follows the newer rules, which
+    /// count unread messages from the chat's list of its newest messages, `recent`.
     @inline(__always)
     mutating func recordOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
         -> Mark?
@@ -24,9 +24,9 @@ extension ChatState {
 
 extension MemberState {
     /// Adds a message to `own`. If the list is then too long, it returns where `read` must move: to
-    /// the oldest of these messages, and past those that follow it directly. Otherwise, if one
-    /// member keeps writing, each further message would move `read` and cause another update. `ord`
-    /// is the number of messages in the chat up to this one.
+    /// the oldest of these messages, and past those that follow it directly. With a smaller step,
+    /// each further message of a member who keeps writing would move `read` again. `ord` is the
+    /// number of messages in the chat up to this one.
     mutating func recordOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))
         guard own.count > Self.ownMessagesMaximum else { return nil }

@@ -31,7 +31,7 @@ extension ZnodeAccess {
         let identity = entry.identity
         switch identity.scheme {
         case AccessScheme.world where identity.id == AccessIdentity.anyone.id: return [entry]
-        // The scheme `auth` stands for all identities of the requester.
+        // This is the scheme `auth`, which stands for all identities of the requester.
         case AccessScheme.session:
             // An address is no proof of identity, so `auth` does not include it.
             let authenticated = identities.filter {
@@ -43,6 +43,7 @@ extension ZnodeAccess {
             return [entry]
         case AccessScheme.address where AddressBlock(identity.id) != nil: return [entry]
         case AccessScheme.sasl where !identity.id.isEmpty: return [entry]
+        // This scheme identifies the cluster's own programs. Only they may name it in an ACL.
         case AccessScheme.cluster
         where identities.contains { $0.scheme == AccessScheme.cluster }:
             return [entry]

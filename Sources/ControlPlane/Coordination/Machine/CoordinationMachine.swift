@@ -24,7 +24,8 @@ public struct CoordinationMachine: ReplicatedMachine {
     var sessions = SessionTable()
     /// Ended sessions that still have znodes to delete, in the order in which they ended.
     var closing: [CoordinationSessionID] = []
-    /// The highest term whose leader has expired sessions. Expiries from earlier terms are ignored.
+    /// The highest term whose leader has expired sessions. An `expireSessions` from the leader of
+    /// an earlier term is ignored.
     public internal(set) var expiryTerm = Term.zero
     /// The changes of the current multi, to be undone in reverse order if it fails; nil outside of
     /// a multi.
@@ -122,7 +123,8 @@ public struct CoordinationMachine: ReplicatedMachine {
         CoordinationReply(zxid: zxid, requester: requester, outcome: outcome)
     }
 
-    /// Returns the reply and adds it to the effects.
+    /// Returns the reply and adds it to the effects. All replicas get the effect, and the node that
+    /// has the requester's connection sends the reply.
     func answer(
         _ outcome: CoordinationOutcome, to requester: CoordinationRequester,
         into effects: inout [CoordinationEffect]

@@ -55,7 +55,8 @@ public struct ByteArena: Sendable {
 
     /// Returns the offset of `count` unused bytes, in a new block if need be.
     private mutating func claim(_ count: Int) -> Int {
-        // Without the atomic counter, each value gets a new block. The client library has no arena.
+        // Other systems lack the atomic counter, so each value gets a new block there. Only the
+        // client library runs on them, and it uses no arena.
         #if os(Linux) && !PORTABLE
             if !block.isEmpty {
                 let start = withBlock { csystem_fetch_add($0.baseAddress, count) }

@@ -52,7 +52,7 @@ public struct WebSocketDecoder: Sendable {
         self.limits = limits
     }
 
-    /// Whether a message or frame is incomplete, so that its deadline applies.
+    /// Whether bytes have arrived that `next` has not yet returned as a message.
     public var hasPartialMessage: Bool {
         frame != nil || messageOpcode != nil || head.hasFirstByte || !input.isEmpty
             || !unmasked.isEmpty
@@ -169,8 +169,8 @@ extension WebSocketDecoder {
 // MARK: - Whole texts
 
 extension WebSocketDecoder {
-    /// A fast path for the usual case: an unfragmented text message in one piece. Returns nil for
-    /// anything else, which the general path then reads.
+    /// A fast path for the usual case: an unfragmented text message that lies whole in the first
+    /// buffer of `input`. Returns nil for anything else, which the general path then reads.
     private mutating func takeWholeText() throws(WebSocketFailure) -> Bytes? {
         let isMasked = role == .server
         guard frame == nil, messageOpcode == nil, !head.hasFirstByte, let front = input.front,
@@ -187,7 +187,8 @@ extension WebSocketDecoder {
         return try takeUnmasked()
     }
 
-    /// The limit is checked here, because it may have changed since the frame was unmasked.
+    /// Returns the next text of `unmasked`. The size limit is checked here, because it may have
+    /// changed since the frame was unmasked.
     private mutating func takeUnmasked() throws(WebSocketFailure) -> Bytes {
         let offset = unmaskedOffset
         let shape = unmasked.withUnsafeBytes {
@@ -242,8 +243,8 @@ extension WebSocketDecoder {
             while let piece = takePiece(of: &frame) { piece.append(to: &control) }
             return frame.received == frame.count ? try finishControl(frame.opcode) : nil
         }
-        // The usual case: a complete message in one piece. Without a mask it is shared, otherwise
-        // copied once.
+        // The usual case: the whole message is in the first buffer of `input`. Without a mask the
+        // result is a slice of that buffer. With a mask it is copied once.
         if frame.isFinal, frame.received == 0, message.isEmpty, fragmentsCount == 1,
             frame.count <= input.front?.count ?? 0
         {
@@ -291,7 +292,7 @@ extension WebSocketDecoder {
         }
     }
 
-    /// Takes available bytes of the frame that are in one piece; nil if there are none.
+    /// Takes the frame's next bytes from the first buffer of `input`; nil if there are none.
     private mutating func takePiece(of frame: inout Frame) -> Piece? {
         let masked = input.take(atMost: frame.count - frame.received)
         guard !masked.isEmpty else { return nil }

@@ -25,6 +25,7 @@ struct WantedChat: Sendable {
         case .direct(let other): (kind, members) = (.direct, [request.user, other])
         case .group(let group):
             (kind, title, settings) = (.group, group.title?.asShownName, group.settings)
+            // The caller becomes a member too, unless it is a server key that manages all chats.
             members = Set(
                 group.members + (request.managesChats(with: .members) ? [] : [request.user]))
             if request.body["history"] != nil { history = group.history }

@@ -45,7 +45,8 @@ struct RemoveDevice: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         command = AccountCommand(request.user, .removeDevice(try request.id()))
-        // Read the body only under `accounts.strict`: released clients may send anything in it.
+        // Read the password from the body only under the setting `accounts.strict`. Clients of
+        // earlier releases may send anything in the body.
         check = request.isStrict ? try ProofCheck(request) : ProofCheck(Proof(), of: request)
     }
 
@@ -53,6 +54,7 @@ struct RemoveDevice: Operation, ProvenOperation {
         request.isStrict ? [] : ["password", "otp"]
     }
 
+    /// A user's call sends the command as an `AccessChange`, with the result of the password check.
     /// A server key (`.trusted`) sends a plain account command. As an `AccessChange`, its call
     /// would also invalidate the user's earlier assertions (the signed tokens with which users log
     /// in), as `clusterctl user revoke` does.

@@ -31,7 +31,8 @@ extension GatewayInstance {
         relocations.reviewed = end
         relocations.reviewAt =
             end < sockets.slotsCount ? now.monotonic + Self.reviewInterval : nil
-        // `reviewHome` may have found users who need gaps. Ask the replica groups for their chats.
+        // `reviewHome` may have found users who must get `gap` frames. Ask the replica groups which
+        // of their chats were recently active.
         askForMissed()
         sendDueGoaways()
     }
@@ -48,8 +49,9 @@ extension GatewayInstance {
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
         if isAway(connection) { traffic.sessionsAway += 1 }
-        // The user's previous home node is gone. Old clients expect gaps then: see
-        // `StreamGaps.homeLost`.
+        // The user's previous home node is gone. The user has missed nothing, but clients written
+        // for the first release expect `gap` frames then. In a large cluster, the user's message
+        // groups are looked up first, so that only those are asked.
         if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user) {
             if connected.isLarge { gaps.lostHomes.add(user) } else { gaps.homeLost(of: user) }
         }
@@ -94,6 +96,8 @@ extension GatewayInstance {
             sockets[connection]?.relocation = .none
             return planRelocation(of: connection)
         }
+        // Each client gets its own time slot in which to move, so that they do not all move at
+        // once.
         let wait = relocations.takeSlot(at: now.monotonic)
         let jitter = max(1, Int(relocations.interval.nanoseconds / 1_000_000))
         let after = Int((wait.nanoseconds + 999_999) / 1_000_000) + random.below(jitter)

@@ -64,7 +64,8 @@ struct PollSession: Sendable {
         entries.append((push, entry, false))
     }
 
-    /// These texts were edited or deleted, so later answers have gaps in place of their frames.
+    /// These texts were edited or deleted, so later answers have `gap` frames in place of their
+    /// `entry` frames. The client then fetches the entries as they are now.
     mutating func withdraw(_ texts: OutdatedTexts) {
         for index in entries.indices.reversed() {
             if texts.begins(after: entries[index].entry) { return }

@@ -10,7 +10,8 @@ import Settings
 
 extension AdminOperations {
     /// The routes about this node's chats, files and backups. With `acceptTime`, an operator
-    /// confirms that log time is right although it has jumped.
+    /// confirms that log time is right although it has jumped ahead, so that the purges of expired
+    /// messages resume.
     static let storage: [ServedRoute] = [
         .passing(AdminRoutes.scrub) { input, _ in [.beginScrub, .run(ShowStorage(input: input))] },
         .passing(AdminRoutes.backup) { input, _ in [.backup(input)] },
@@ -76,8 +77,8 @@ struct ShowChat: AdminOperation {
 struct ShowStorage: AdminOperation {
     static let route = AdminRoutes.storage
     let input: NoInput
-    /// Set in the answer to a purge that has kept expired messages, because this node knows too few
-    /// clocks to be sure of the time.
+    /// Set in the answer to a purge that has kept expired messages, because this node has recent
+    /// clock readings of too few nodes to be sure of the time.
     fileprivate var lacksClocks = false
 
     init(input: NoInput) { self.input = input }

@@ -21,7 +21,10 @@ enum LeaderSearch {
             .map { .leader(group.node.id, of: group.id, to: $0) }
     }
 
-    /// Asks for the leader, or reports this node's replica to the one that others have named.
+    /// Asks for the leader if this node knows none. `group.leader` is the leader that this node's
+    /// replica follows, and `group.routedLeader` the node to which requests are sent. If only the
+    /// latter is known, this node reports its replica there, so that the leader can add the replica
+    /// or have it removed.
     static func check(_ group: GroupFacts) -> [GroupMessage] {
         guard let raft = group.raft else {
             guard group.routedLeader == nil else { return [] }
@@ -40,7 +43,8 @@ enum LeaderSearch {
             .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }
     }
 
-    /// Asks only the voters in a large cluster, where all nodes miss the same leaders at once.
+    /// In a large cluster this asks only the voters, because all nodes miss the same leaders at
+    /// once, and would all ask each other. In a small cluster it asks all nodes.
     static func askVoters(_ group: GroupFacts) -> [GroupMessage] {
         guard group.node.isClusterLarge, let assigned = group.plan?.voters
         else { return ask(group) }
@@ -58,7 +62,7 @@ enum LeaderSearch {
         return [.leader(leader, of: group.id, to: node)]
     }
 
-    /// Handles `sender`'s word that `leader` leads the group. If that is wrong, the named node will
+    /// Handles `sender`'s news that `leader` leads the group. If that is wrong, the named node will
     /// say so, or will not answer this node's subscription to the group's new entries. A node that
     /// names itself is believed at once, because the stream of the previous leader counts as silent
     /// only after seconds.

@@ -7,10 +7,10 @@ import Raft
 import Replication
 import Settings
 
-/// The content of a snapshot file that the log names.
+/// The content of a snapshot file to which the write-ahead log refers.
 struct SnapshotImage: Sendable {
     var configuration: RaftConfiguration
-    /// The encoded log time, followed by the encoded state machine.
+    /// A `SnapshotBody`: the encoded log time, rules and state machine.
     var body: Bytes
     /// The state machine that was decoded from `body`.
     var restored: (any Sendable)?
@@ -42,8 +42,8 @@ extension SortedMap<ReplicaGroupID, SnapshotImage> {
 }
 
 extension Recovery {
-    /// Reads the snapshots that the log names. If one is damaged or missing, the group gets a new
-    /// and empty replica.
+    /// Reads the snapshots to which the write-ahead log refers. If one is damaged or missing, the
+    /// group gets a new and empty replica.
     mutating func readSnapshots(
         in files: SortedMap<FileName, Bytes>, of plan: NodePlan, random: inout SeededRandom
     ) -> SortedMap<ReplicaGroupID, SnapshotImage> {

@@ -9,7 +9,8 @@ import Raft
 import Settings
 
 /// Tells the controller how large the groups are that this node leads, and which are ready to split
-/// (`isRipe`). It writes that into a znode for each group.
+/// (`isRipe`). It writes that into a znode for each group. A group is ready only if a trial split
+/// has shown that splitting reduces what is over the limit (`wouldSplitRelieve`).
 struct SizeMarks {
     /// The writes that bring the sizes in the tree up to date.
     private(set) var changes: [GroupDirective] = []

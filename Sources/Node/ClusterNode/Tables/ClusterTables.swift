@@ -33,9 +33,10 @@ struct ClusterTables: Sendable {
     private(set) var areComplete = false
     private(set) var ring: Ring
     /// The map by which this node sends requests about chats. A successor appears in it when the
-    /// router has switched to it, which may be before or after the controller publishes it.
+    /// router has switched to it, which may be before or after it appears in the tree's map.
     private(set) var partitions: PartitionMap
-    /// The map that the controller has published; nil until this node has read it.
+    /// The map that the controller has written into the tree (published); nil until this node has
+    /// read it.
     @OnHeap private(set) var publishedPartitions: PartitionMap?
     /// The routing map and the published map of the membership groups.
     private(set) var accounts = PartitionMap.firstAccounts
@@ -46,15 +47,17 @@ struct ClusterTables: Sendable {
     /// The node list. Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     /// The nodes that have not been removed (`gone`), ascending. A node that only the configuration
-    /// file names is among them, because it needs a replica of the tree before it can get a record.
+    /// file names is among them, because it needs a replica of the tree before it can get into the
+    /// node list.
     private(set) var nodes: [NodeDescription]
     /// The voters and the leader that each group should have.
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
-    /// The voters that each group has, as its leader has written them down.
+    /// The voters that each group has, as its leader has written them into the tree.
     private(set) var voters = SortedMap<ReplicaGroupID, [NodeID]>()
     /// The latest recovery of each group that has lost its majority for good.
     private(set) var recoveries = SortedMap<ReplicaGroupID, GroupRecovery>()
-    /// The successors whose recovery is stored only below their parent.
+    /// The successors whose entry in `recoveries` is their parent's, because the tree does not have
+    /// that recovery for the successor itself.
     private(set) var inheritedRecoveries: Set<ReplicaGroupID> = []
     /// When the last backup was completed; nil if none was.
     private(set) var lastBackup: WallTime?
@@ -103,7 +106,8 @@ struct ClusterTables: Sendable {
         return writing(stored.encoded(), to: RookeryPaths.group(group))
     }
 
-    /// The node that should lead the group. The configuration counts until the table names one.
+    /// The node that should lead the group. The configuration file decides until the tree has the
+    /// group's assignment.
     func preferredLeader(of group: ReplicaGroupID) -> NodeID? { plan(of: group)?.preferredLeader }
 
     // MARK: Groups
@@ -120,7 +124,7 @@ struct ClusterTables: Sendable {
         return assigned.filter { roster[$0]?.state != .gone } + (voters[group] ?? [])
     }
 
-    /// The assigned groups whose voters no leader has written down, ascending.
+    /// The assigned groups whose voters no leader has written into the tree yet, ascending.
     var unfoundedGroups: [ReplicaGroupID] { assignments.keys.filter { voters[$0] == nil } }
 
     /// Whether the group is one with which clusters begin, and the published map no longer has it
@@ -148,7 +152,8 @@ struct ClusterTables: Sendable {
         GroupNumbers.storesAccounts(group) ? publishedAccounts : publishedPartitions
     }
 
-    /// The groups that have the partitions of a retired group; nil unless it is retired.
+    /// The groups that have the partitions of a retired group; nil unless it is retired. A group is
+    /// retired when it was split and the controller has deleted its assignment.
     ///
     /// A new replica of the tree lacks the group's assignment too. So a missing assignment counts
     /// only if the tree has the successors' assignments, which were written later.
@@ -175,8 +180,8 @@ struct ClusterTables: Sendable {
     /// has none yet.
     func limits(or file: NodeSettings) -> MachineLimits { settings?.limits ?? file.limits }
 
-    /// The rules that the tables ask for; nil in a format without logged rules, and until this
-    /// node has read the tables.
+    /// The rules that the tables ask for; nil in a format whose Raft logs hold no rules, and until
+    /// this node has read the tables.
     func wantedRules(_ plan: NodePlan, replicas: ReplicaSet) -> MachineRules? {
         guard format.has(.loggedRules), plan.formats.contains(format), let settings else {
             return nil
@@ -197,12 +202,13 @@ struct ClusterTables: Sendable {
             limits: settings.limits.known(in: format))
     }
 
-    /// A sentence for each limit of the configuration file that does not count.
+    /// A sentence for each limit of the configuration file that is ignored, because the cluster has
+    /// another value.
     func problems(with file: NodeSettings) -> [String] {
         ignoredLimits(in: file).map(\.report.logLine.text)
     }
 
-    /// Reports each limit of the configuration file that does not count, once.
+    /// Reports each ignored limit of the configuration file once.
     mutating func reportIgnoredLimits(in file: NodeSettings) -> [Observation] {
         ignoredLimits(in: file).filter { reportedLimits.insert($0.name).inserted }.map(\.report)
     }
@@ -344,8 +350,7 @@ struct ClusterTables: Sendable {
         listGroups(after: groups)
     }
 
-    /// Forgets those of the `changed` groups that are retired, which means split and no longer
-    /// needed, and makes `groups` anew.
+    /// Forgets those of the `changed` groups that are retired, and makes `groups` anew.
     private mutating func listGroups(after changed: [ReplicaGroupID]) {
         guard let publishedPartitions, let publishedAccounts else { return }
         // This dictionary is never iterated, so its random order does not matter.

@@ -29,6 +29,7 @@ public struct OwnerClaim: Sendable {
     private var phase = Phase.reading
     private var hasListedOwnMarker = false
 
+    /// - Parameter address: the bucket with its prefix.
     /// - Parameter owner: the content of the object `owner` if it names this cluster.
     public init(of address: String, for owner: Bytes) {
         (self.address, self.owner) = (address, owner)

@@ -10,8 +10,10 @@ import Settings
 ///
 /// Marks, which say how far a member has received or read a chat, are merged and proposed together
 /// after an interval. A user's chat list is put together from the answers of all groups that hold
-/// some of the chats. Each chat is one row of the list. A client's cursor has a log index for each
-/// group, and the list has only the rows that changed after it.
+/// some of the chats. Each chat is one row of the list, and the row's place is its sort key: the
+/// time of the last activity. A client's cursor has a log index for each group, and the list has
+/// only the rows that changed after it. The user's membership group adds the account's updates
+/// since the cursor, such as chats that the user has left.
 public struct ChatRequests: Sendable {
     /// What `ChatRequests` wants the node to do, in array order.
     public enum Directive: Sendable {
@@ -54,7 +56,8 @@ public struct ChatRequests: Sendable {
         var ends: SortedMap<ReplicaGroupID, (place: ListPlace, isShare: Bool)> = SortedMap()
         /// The groups that still owe answers, each with the number of those answers.
         var unanswered: SortedMap<ReplicaGroupID, Int> = SortedMap()
-        /// The groups that will not answer. Only used for look-ups.
+        /// The groups that will not answer. The set is never iterated, so its order does not
+        /// matter.
         var failed: Set<ReplicaGroupID> = []
     }
 
@@ -104,15 +107,17 @@ public struct ChatRequests: Sendable {
 
     // MARK: Marks
 
-    /// Collects a mark. Each call that waits for it gets an `answer` once its command has a result.
+    /// Collects a mark. Each API call that waits for the mark (`CollectedMark.calls`) gets an
+    /// `answer` once the command with the mark has a result.
     public mutating func add(_ mark: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
         marks.add(mark, to: group, at: now)
     }
 
-    /// Answers the calls of a command. If its group has ended, the marks go to the successors.
+    /// Answers the API calls that wait for the marks of a command. If its group has ended, the
+    /// marks go to the successors.
     ///
-    /// A refusal does not say which mark has caused it. So the marks of calls are then proposed
-    /// again in two halves, until a non-member's mark is alone and only its calls fail.
+    /// A refusal does not say which mark has caused it. So the marks for which calls wait are then
+    /// proposed again in two halves, until a non-member's mark is alone and only its calls fail.
     public mutating func proposed(
         _ sent: [CollectedMark], to group: ReplicaGroupID, _ answer: ClusterResponse,
         _ partitions: PartitionMap, at now: Instant
@@ -167,8 +172,8 @@ public struct ChatRequests: Sendable {
     }
 
     /// Whether the list's `lookUp` may wait, so that it shares a frame to the other node with
-    /// further queries. A client's first frame, `hello`, asks for one row, and its time-out leaves
-    /// room only for the wait of the message groups.
+    /// further queries. A list of one row may not: a client's first frame, `hello`, causes such a
+    /// list, and its time-out allows only the queries to the message groups to wait.
     public mutating func mayDeferLookUp(for request: RequestID) -> Bool {
         queryDeferral > .zero && pending.update(request, { $0.wanted.limit > 1 }) == true
     }

@@ -84,11 +84,13 @@ final class ImportCluster {
         return profile
     }
 
+    /// The id of the account with this external id; nil if there is none.
     func user(_ external: String) throws(ControlFailure) -> String? {
         try profile(of: external)["user"]?.string
     }
 
-    /// False for the author of a stored message whose account has been deleted since.
+    /// Whether an account with this id exists and is not deleted. The author of a stored message
+    /// may have been deleted since.
     func hasAccount(_ user: String) throws(ControlFailure) -> Bool {
         let profiles = try attempt(.get, "/v1/users?ids=\(user)").get()["users"]?.array ?? []
         return profiles.contains { $0["deleted"]?.bool != true }

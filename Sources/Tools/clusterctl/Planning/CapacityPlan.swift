@@ -30,7 +30,8 @@ struct CapacityPlan {
 
     let load: Workload
     let costs: PlanCosts
-    /// The time that this machine takes, as a multiple of the built-in costs.
+    /// The processor time of a message in `costs`, as a multiple of that in `PlanCosts.measured`.
+    /// It scales the other built-in times to this machine.
     private let slowness: Double
     /// The number of nodes for which all other figures hold.
     private(set) var nodes: Double
@@ -197,8 +198,8 @@ struct CapacityPlan {
 
     private var firstThreadShare: Double { min(1, costs[.firstThreadPercent] / 100) }
 
-    /// The times that the measurements on three nodes leave out. They come from counts in clusters
-    /// of several sizes (`PlanCosts.counted`), and are scaled to this machine.
+    /// The times that the measurements on three nodes leave out. They are derived from those of
+    /// clusters of several sizes (`PlanCosts.counted`), and are scaled to this machine.
     private var countedTimes: OperationTimes {
         // A direct chat has two members.
         let size = ClusterSize(
@@ -256,7 +257,8 @@ struct CapacityPlan {
     private var busyNodes: Double {
         let first = plainCores * firstThreadShare
         let available = 1 - min(overheadShare, NodeOverhead.shareMaximum)
-        // With four cores, a node has only one connection thread of each kind.
+        // With four cores, a node has only one thread for TLS handshakes, and one that encrypts and
+        // writes to clients.
         let others = plainCores + tlsCores + logInCores - first
         return max((first + countedCores + heartbeatCores) / available, others)
     }
