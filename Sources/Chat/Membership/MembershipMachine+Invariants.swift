@@ -8,8 +8,9 @@ internal import MembershipWire
 //   pair of users. From format 3 on, each push token leads to the one device that has it.
 // - Each outside identity (an id at an app or an identity provider) and each confirmed address
 //   leads to the one account that has it.
-// - `NameIndex` has exactly the present names of the accounts that it covers.
-// - The log-ins of a device have different numbers (generations), all below the next one.
+// - `NameIndex` has exactly the present names of the accounts that it has indexed so far.
+// - The log-ins of a device have different numbers (generations), all below the one that its next
+//   log-in will get.
 // - A group chat has at most one owner, and a direct chat has two members.
 // - A deleted chat has no members and no external id.
 // - No member is banned, and no admin or owner is silenced.
@@ -19,7 +20,8 @@ internal import MembershipWire
 //   commands. There, a user's chat list has exactly the chats in which the user is a member, and
 //   both users of a pair see the same relation.
 //
-// A group `isDivided` if other membership groups have some of the partitions.
+// A group `isDivided` if other membership groups have some of the partitions. It `holds` the ids
+// that lie in its own partitions.
 extension MembershipMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
@@ -45,6 +47,7 @@ extension MembershipMachine {
             invariant(owner(of: key) == id.rawValue, "a key of kind \(key.kind) misses \(id)")
         }
         for (number, device) in account.devices.all.enumerated() {
+            // `isUpgraded` says that the state follows the rules of format 3.
             guard restores.isUpgraded, let identity = device.push?.identity else { continue }
             let found = owner(of: identity)
             invariant(
@@ -79,8 +82,8 @@ extension MembershipMachine {
         invariant(outboxCount == count, "the outbox counts \(outboxCount) of \(count) changes")
     }
 
-    /// Checks what holds only in a group with all partitions. With several groups, copies can be
-    /// behind while cross-partition commands are on their way.
+    /// Checks what holds only in a group with all partitions. With several groups, chat lists and
+    /// relations can be behind while cross-partition commands are on their way.
     private func checkUndividedState() {
         invariant(
             pointers.rows.isEmpty && crossPartitionQueue.count == 0,

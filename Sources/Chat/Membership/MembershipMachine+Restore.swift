@@ -2,15 +2,16 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// A snapshot leaves out what can be derived from the rest, and a restore rebuilds it: the indexes
-// of names and of direct chats, the owners of push tokens, addresses and linked identities, the
-// chat lists, and the set of chats with pending changes.
+// A snapshot leaves out what can be derived from the rest, and reading the snapshot rebuilds it:
+// the indexes of names and of direct chats, the owners of push tokens, addresses and linked
+// identities, the chat lists, and the set of chats with pending changes.
 extension MembershipMachine {
     /// - Parameter isFirst: whether the snapshot has only the fields of format 1.
     mutating func restoreUser(
         from reader: inout ByteReader, isFirst: Bool
     ) throws(DecodeFailure) {
         let state = try UserState(from: &reader, isFirst: isFirst)
+        // Revocations are dated by the clock `accountsAge`, so none can be later.
         try reader.expect(state.revoked?.at ?? 0 <= accountsAge, "time of a revocation")
         for device in state.devices.all {
             try reader.expect(device.id.rawValue <= devicesCreated, "\(device.id)")
@@ -25,8 +26,10 @@ extension MembershipMachine {
         if let name = AccountName(state.name) {
             guard reserve(name) else { return false }
         } else {
+            // The only other valid name is the placeholder of a nameless account, such as `~17`.
             guard state.name == AppState.name(of: user(at: users.count)) else { return false }
-            // A deleted account without a name of its own may have been erased.
+            // A deleted account without a name of its own may have been erased. `erasuresCount`
+            // need not be exact, but must be above 0 if there was any erasure.
             if state.isDeleted { erasuresCount += 1 }
         }
         users.append(state)
@@ -71,8 +74,8 @@ extension MembershipMachine {
         forgetRevocations()
     }
 
-    /// Checks that each stored idempotency key names an existing chat and version, if that chat
-    /// belongs to this group.
+    /// Checks that each idempotency key with which a user has created a chat names an existing
+    /// chat, and the number (version) of one of its changes. Chats of other groups are skipped.
     func checkCreations(_ reader: ByteReader) throws(DecodeFailure) {
         for index in 0..<users.count {
             for creation in users[index].creations where holds(creation.chat) {

@@ -29,9 +29,10 @@ public enum MembershipBounds {
     public static let devicesMaximum = 32
     /// The most log-ins of one device. A further log-in ends the least recently used one.
     public static let logInsMaximum = 8
-    /// How long the refresh token that was used last is accepted again, before format 3.
+    /// How long the refresh token that was used last is accepted again, so that a refresh can be
+    /// retried. From format 3 on there is no such limit.
     public static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000
-    /// How long revocations are kept: an hour longer than a token can be valid.
+    /// How long revocations are kept: an hour longer than an access token can be valid.
     public static let revocationMilliseconds = 25 * 3_600_000
     /// Revocations expire by a clock that advances with each command. This is the most that one
     /// command advances it, so that a jump of log time cannot expire them. As a result, a cluster

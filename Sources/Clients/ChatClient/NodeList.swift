@@ -30,7 +30,8 @@ actor NodeList {
         transport = try options.chosenTransport(for: first)
     }
 
-    /// Adds the addresses that a node has named, and returns all.
+    /// Adds the addresses that a node has named, and returns all known ones. An address is ignored
+    /// unless it agrees with the given ones in using TLS.
     func learn(_ urls: [String]) -> [ServerAddress] {
         for address in urls.compactMap(given[0].sibling) where !given.contains(address) {
             learned = (learned.filter { $0 != address } + [address]).suffix(Self.learnedMaximum)

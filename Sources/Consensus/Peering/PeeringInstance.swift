@@ -8,6 +8,10 @@ import Settings
 /// link carries frames, whose messages (sections) other modules define. Frames from or for an
 /// earlier process (incarnation) of either node are dropped, so a delayed vote or acknowledgement
 /// of a process that has since lost its memory has no effect.
+///
+/// The handshake is: hello, challenge, ping, pong, proof, welcome. Pings and pongs are large
+/// frames, which show that packets of full size get through. If a peer cannot be reached directly,
+/// a third node relays the link, which then has a `detour`.
 public struct PeeringInstance: Sendable {
     /// Keeps the compiler from copying this large struct for each call.
     private let byAddress = PassedByAddress()
@@ -29,8 +33,8 @@ public struct PeeringInstance: Sendable {
     var trials: SortedMap<ConnectionID, Trial> = SortedMap()
     /// The running call: one question to another node, on a connection of its own.
     var call: PeerCall?
-    /// When to send a large frame over all links. A lost link may mean that the network loses large
-    /// packets, and the ping reveals that on the other links too.
+    /// When to ping the open links. A lost link may mean that the network loses large packets, and
+    /// a ping reveals that on the other links too.
     var pingAt: Instant?
     /// In a large cluster, no further round of pings begins before this.
     var nextPingsAt: Instant?
@@ -175,7 +179,7 @@ public struct PeeringInstance: Sendable {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + greetingTimeout(at: moment.monotonic))
         // The connection may be the probe of a peer that has just started and waits to be dialled.
-        // So dial the absent peers soon.
+        // So shorten the wait before dialling the peers whose ports have refused connections.
         let soon = moment.monotonic + settings.redialMinimum / 2
         for index in links.indices where links[index].dials && links[index].isFoundGone {
             guard case .idle(let retryAt) = links[index].state, soon < retryAt else { continue }
@@ -394,7 +398,8 @@ public struct PeeringInstance: Sendable {
         directives.append(.dial(probe, links[index].peer, links[index].channel))
     }
 
-    /// The port accepted the probe. Try again later in case the process has just died.
+    /// The probe was accepted or failed without a refusal, so the peer's process may still run.
+    /// Probes again later, in case it is dying.
     private mutating func probeLater(_ peer: NodeID, at now: Instant) {
         guard let index = consensusLink(to: peer), case .idle = links[index].state else { return }
         links[index].probeAt = now + nextWait(of: index)
@@ -462,7 +467,7 @@ public struct PeeringInstance: Sendable {
     }
 
     /// Turns away the connection that `hello` began. Anybody can send a hello, so the reason is
-    /// recorded only for a link that is closed anyway.
+    /// shown in the status of the named dialer's links only if they are not open.
     mutating func reject(
         _ hello: PeerHello, _ connection: ConnectionID, _ reason: PeerRejection, at moment: Moment,
         into directives: inout [PeeringDirective]

@@ -55,11 +55,11 @@ public struct VoterSpread: Sendable {
     }
 
     /// Like `coordinationVotersCount(among:replicas:)`, but returns three instead of five as long
-    /// as the nodes that can vote now do not allow five. Otherwise the group could get stuck at
-    /// four.
+    /// as the nodes that can vote now do not allow five. Otherwise the group, which grows one voter
+    /// at a time, could get stuck at four.
     ///
-    /// Four voters survive no more lost nodes than three, and may need a zone: in the zones a, b, c
-    /// and a, the loss of zone a leaves no majority.
+    /// Four voters survive no more lost nodes than three, and may depend on one zone: in the zones
+    /// a, b, c and a, the loss of zone a leaves no majority.
     ///
     /// - Parameter canVote: whether the node is a voter, or could become one now.
     public static func coordinationVotersCount(

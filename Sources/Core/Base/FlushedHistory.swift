@@ -41,7 +41,7 @@ extension HistoryFlush: ByteCodable {
     }
 }
 
-/// The stamps of a group's flushes, from the first flush that it made in format 7 to its last.
+/// The stamps of a group's flushes, up to its last. Flushes from before format 7 are missing.
 ///
 /// A history file from a backup may belong to a history that the group has abandoned. The group's
 /// own files cannot always show that: a merged file names only its last flush, and a lost file
@@ -97,7 +97,7 @@ public struct EntryChunk: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// The position after its last entry.
+    /// The `seq` after its last entry.
     public var end: SequenceNumber { SequenceNumber(first.rawValue &+ UInt64(count)) }
 
     public func contains(_ seq: SequenceNumber) -> Bool { first <= seq && seq < end }
@@ -169,11 +169,12 @@ public enum MachineResponse: Sendable {
 public protocol PendingFlush: Sendable {
     var flush: HistoryFlush { get }
 
-    /// Returns the chunks in ascending order of chat and position, and nil after the last.
+    /// Returns the chunks in ascending order of chat and `seq`, and nil after the last.
     mutating func nextChunk() -> EntryChunk?
 
     /// Packs the state of each chat, without its entries, into a short string of bytes: the chat's
-    /// row. `ReplicatedMachine.adopt` takes the result.
+    /// row. Once the history file is durable, `ReplicatedMachine.adopt` switches the state to these
+    /// rows.
     func packRows() -> any Sendable
 
     /// What the flush changes on the disk besides adding its history file.
@@ -187,8 +188,8 @@ extension PendingFlush {
 /// Removes deleted texts from the chunks of history files. The same generation gives the same
 /// chunks on every replica.
 public protocol HistoryPurge: Sendable {
-    /// The number of the flush at which the purge was ordered. The purge covers everything that was
-    /// deleted before that flush.
+    /// The number of the flush at which the purge was ordered. The purge removes all texts that
+    /// were deleted before that flush.
     var generation: UInt64 { get }
 
     /// How far back history files must be rewritten, if they have had all purges up to `flush`.

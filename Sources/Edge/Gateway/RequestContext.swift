@@ -16,7 +16,8 @@ struct RequestContext: Hashable, Sendable {
     let connection: ConnectionID
     let form: Form
     /// Set for a call that revokes tokens. If the call is refused, `holdBack` delays the answer
-    /// until all nodes know of the earlier revocations in this scope.
+    /// until all nodes know of the earlier revocations in this scope. The refused call may be a
+    /// retry whose first attempt has revoked the tokens.
     var revokes: RevocationScope?
     /// The fields of the body that the call does not read; nil if there are none.
     var ignored: [String]?

@@ -56,7 +56,8 @@ public struct BucketStatus: AdminShape {
 
     public var groups: [Group]
     /// Attachments that were created up to this time count as old enough for the bucket
-    /// (`waitingBytes`). Nil if each leader chose its own time.
+    /// (`waitingBytes`). Nil if the status is put together from the nodes' reports, for which each
+    /// leader uses its own clock.
     public let dueBy: WallTime?
 
     public init(groups: [Group], dueBy: WallTime? = nil) {

@@ -18,7 +18,7 @@ public struct ValueRequest: Hashable, Sendable {
 public struct ValueAnswer: Hashable, Sendable {
     /// Only in lists.
     public var key: String?
-    /// A JSON value.
+    /// The value as JSON text. Nil in lists, and in the answer to a write.
     public var value: Bytes?
     public var version: UInt64
 

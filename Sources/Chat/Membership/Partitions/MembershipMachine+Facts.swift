@@ -2,9 +2,11 @@ internal import Base
 internal import MembershipWire
 
 // A command cannot ask another membership group while it is applied. So it reads the users of this
-// group from the state, and all others from the `UserFacts` that it carries. A user without facts
-// counts as missing, so the command is refused. `apply` turns that refusal into the reply `again`,
-// and the call then reads the facts.
+// group from the state, and all others from the `UserFacts` that it carries. These *facts* are what
+// a user's own group answered before the command was proposed, such as whether the account exists
+// or has blocked the sender. A user without facts counts as missing, so the command is refused.
+// `apply` turns that refusal into the reply `again`, and the caller then asks for the facts and
+// sends the command again.
 extension MembershipMachine {
     func facts(for question: UserQuestion) -> UserFacts {
         var facts = UserFacts(question.user, lastCommandNumber: crossPartitionQueue.lastNumber)
@@ -42,7 +44,7 @@ extension MembershipMachine {
     /// Whether the account exists and is not deleted.
     func isLiving(_ user: UserID) -> Bool { living(user) != nil || isTold(.living, of: user) }
 
-    /// Whether the command's facts have this mark for a user of another group.
+    /// Whether the command's facts have this flag set for a user of another group.
     func isTold(_ mark: UserFacts.Marks, of user: UserID) -> Bool {
         context.facts(of: user)?.marks.contains(mark) == true && !holds(user)
     }
@@ -50,12 +52,12 @@ extension MembershipMachine {
     /// Whether the user with the larger id may have blocked the other user since the facts were
     /// read.
     ///
-    /// Each block sends a cross-partition command to the partition of the user with the smaller id,
-    /// which creates the pair's direct chat. If it arrives after a direct chat was created, it
-    /// finds the chat and ends the right to write. But if it arrives between the reading of the
-    /// facts and the creation, it finds no chat, and the facts do not show the block. So the facts
-    /// are read again whenever a newer command from the larger user's partition has been applied
-    /// here. That needs no copy of the block in this group.
+    /// A pair's direct chat is created by the partition of the user with the smaller id. Each block
+    /// sends a cross-partition command there. If that command arrives after a direct chat was
+    /// created, it finds the chat and ends the right to write. But if it arrives between the
+    /// reading of the facts and the creation, it finds no chat, and the facts do not show the
+    /// block. So the facts are read again whenever a newer command from the larger user's partition
+    /// has been applied here. That needs no copy of the block in this group.
     func mayMissBlock(in pair: DirectPair) -> Bool {
         guard !holds(pair.larger), let facts = context.facts(of: pair.larger) else { return false }
         return crossPartitionQueue.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastCommandNumber

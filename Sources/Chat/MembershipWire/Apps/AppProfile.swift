@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// The parts of an account that come from apps. Empty values stand for none.
+/// The parts of an account that come from an app's server. Empty values stand for none.
 public struct AppProfile: Hashable, Sendable {
     /// The app's id for the user. Only server keys may see it.
     public var external = Bytes()

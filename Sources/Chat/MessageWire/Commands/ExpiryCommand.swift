@@ -7,7 +7,8 @@ public enum ExpiryCommand: Hashable, Sendable {
     /// like such a jump. If a retention is set and the state lacks the times of some messages with
     /// attachments, the leader looks them up and proposes `date` instead.
     case tick
-    /// Like `MessageCommand.purge`, and also destroys expired messages.
+    /// Orders a purge, which rewrites the history files without the texts of deleted, erased and
+    /// expired messages. `MessageCommand.purge` does that only for the first two.
     case purge(ExpiryOrder)
     /// Destroys expired messages. Unlike `purge`, it does not order the purge of deleted texts.
     case purgeExpired(ExpiryOrder)
@@ -21,9 +22,9 @@ public enum ExpiryCommand: Hashable, Sendable {
     case releaseFiles(ExpiredFiles)
     /// Tells the group of the claims' chats that `releaseFiles` has succeeded for these claims.
     case forgetFiles([AttachmentClaim])
-    /// A purge has covered deleted chats, and the membership groups have been told to erase them
-    /// too. So the group need not tell them again. `generation` identifies the purge: it is the
-    /// number of the flush that began it.
+    /// A purge has removed the texts of deleted chats. The membership groups, whose logs may still
+    /// have these chats' titles, have been told of it, so the group need not tell them again.
+    /// `generation` identifies the purge: it is the number of the flush that began it.
     case forgetDeletedChats(generation: UInt64)
 }
 

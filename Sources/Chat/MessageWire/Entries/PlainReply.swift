@@ -1,6 +1,7 @@
 public import Base
 
-/// A reply in a thread with nothing but a text, as most are. Pages pass it on without decoding it.
+/// A reply in a thread with nothing but a text, as most are. A node writes its JSON straight from
+/// the encoded entry, without making a `ChatEntry`.
 public struct PlainReply: Sendable {
     public let id: ClientMessageID
     public let text: Bytes
@@ -11,7 +12,7 @@ public struct PlainReply: Sendable {
     struct Layout {
         let text: Range<Int>
         let thread: SequenceNumber
-        /// The offset of the last field, the `ReplyStreak`, which lets pages skip consecutive
+        /// The offset of the last field, the `ReplyStreak`, which lets a read skip consecutive
         /// replies.
         let streakOffset: Int
 
@@ -24,7 +25,8 @@ public struct PlainReply: Sendable {
             // After the text: `replyTo` with its flag, counts of mentions, attachments and users, a
             // flag for `role`, and the count of details. The details are the thread, perhaps the id
             // of an imported reply in the other system, and the streak. Counts have 4 bytes,
-            // positions 8, and flags and tags 1, so the details begin 26 bytes after the text.
+            // sequence numbers 8, and flags and tags 1, so the details begin 26 bytes after the
+            // text.
             let (fields, details) = (text.upperBound, text.upperBound + 26)
             var (next, detailsCount): (Int, UInt32) = (details + 9, 2)
             guard next < bytes.count, bytes[fields] == 1, number(UInt64.self, at: fields + 9) == 0,

@@ -4,12 +4,13 @@ internal import MessageWire
 
 /// Decides whether a chat request causes a notification. It may cause only one.
 ///
-/// Nothing records that the notification was sent. Instead, the sender of notifications processes
-/// each entry of the chat once, and tells its position in `wanted.after`. The request may notify
-/// until that position has passed the first message after the member's join. If the sender also
-/// notifies of joins, the join is that one notification.
+/// Nothing records that the notification was sent. Instead, `Hooks`, which sends the notifications,
+/// processes each entry of the chat once, and says in `wanted.after` how far it has got. The
+/// request may notify until that `seq` has passed the first message after the member's join. If
+/// `Hooks` also notifies of joins, the join is that one notification.
 struct UnansweredRequest: Sendable {
-    /// After this many messages that could not notify, a request stays silent.
+    /// `mayNotify` looks back over at most this many messages that could not notify. With more, the
+    /// request stays silent.
     private static let passedMaximum = 64
 
     private let wanted: WantedNotice

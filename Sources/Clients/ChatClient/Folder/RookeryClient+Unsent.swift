@@ -70,7 +70,8 @@ extension RookeryClient {
         for message in unsent() where message.refusal == nil { fail(message, report) }
     }
 
-    /// Sends the next few messages of each chat whose earlier messages have all been answered.
+    /// Sends the next few messages (a batch) of each chat whose earlier messages have all been
+    /// answered.
     func sendBatches() {
         guard folder != nil, instance.isConnected else { return }
         let batches = outbox.takeBatches(at: clusterTime)
@@ -85,7 +86,7 @@ extension RookeryClient {
     }
 
     /// Ends the batches of a lost connection. The next connection makes new ones, since the
-    /// messages' ids may be close to expiry by then.
+    /// messages' ids may have grown old by then, and such messages must be sent one at a time.
     func cancelBatches() {
         for message in outbox.cancelBatches() { withdraw(message) }
     }

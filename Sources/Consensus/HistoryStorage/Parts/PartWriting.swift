@@ -8,7 +8,8 @@ package import LogStorage
 /// the interval between the previous flush and this one. Any remaining parts then go in one step.
 package struct PartWriting: Sendable {
     private static let stepBytes = 256 << 10
-    /// A split waits for the flush, so there are no more pauses after this time.
+    /// The pauses end at the latest this long after the writing began, because a split of the group
+    /// may be waiting for the flush.
     private static let restingMaximum: Duration = .milliseconds(400)
 
     private var parts: ArraySlice<(part: AttachmentPart, bytes: Bytes)>

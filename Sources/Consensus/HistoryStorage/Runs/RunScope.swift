@@ -32,7 +32,7 @@ public struct RunScope: Hashable, Sendable {
         self.descent = descent
     }
 
-    /// The groups whose numbers its history files and parts may have, the oldest first.
+    /// The groups whose numbers its history files and attachment parts may have, the oldest first.
     public var groups: [ReplicaGroupID] { (descent?.ancestors.map(\.share.group) ?? []) + [group] }
 
     /// The group that has made the flush. The history files with this flush are named after that
@@ -43,7 +43,8 @@ public struct RunScope: Hashable, Sendable {
 
     /// Whether the group can read the history file's flushes from this file. An ancestor's file
     /// must lie within the history that the group has inherited, and have all of the group's
-    /// partitions.
+    /// partitions. A name without `partitions` is that of an untrimmed file. A `lineage` is the
+    /// random id of a group's first flush, and tells unrelated histories apart.
     public func includes(_ name: RunName) -> Bool {
         guard maker(ofFlush: name.first) == name.group else { return false }
         guard let descent,
@@ -62,7 +63,7 @@ public struct RunScope: Hashable, Sendable {
 
 extension [Run] {
     /// The flushes up to `flush` that these history files lack. Nil unless the files are ascending,
-    /// do not overlap, and belong to that history.
+    /// do not overlap, and belong to the history that leads to `flush`.
     public func holes(through flush: HistoryFlush, in scope: RunScope) -> [ClosedRange<UInt64>]? {
         let history = KnownHistory(in: scope, through: flush, stamps: nil)
         var holes: [ClosedRange<UInt64>] = []

@@ -1,7 +1,8 @@
 internal import Base
 public import ZooKeeperWire
 
-/// One change of one znode. It also fires the watches on the parent's children.
+/// One change of one znode. A creation or a deletion also fires the watches on the parent's
+/// children.
 public struct ZnodeChange: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         case created

@@ -33,7 +33,7 @@ extension CoordinationServiceInstance {
     }
 
     /// Returns the sequence number for the connection's next command. All its unanswered commands
-    /// are bound to the same term, or to none.
+    /// are bound to the same term, or to none. Format 1 cannot bind them.
     private mutating func nextSequence(_ slot: Int) -> Int32 {
         if table[slot].queue.proposedCount == 0 {
             table[slot].proposalTerm = format.has(.checkedTreeWrites) ? leadership.term : nil
@@ -60,6 +60,7 @@ extension CoordinationServiceInstance {
         table[slot].proposalTerm = leadership.term
         for request in table[slot].queue.proposed {
             guard case .proposed(let sequence, let write) = request.work else { continue }
+            // Only a `closeSession` is proposed without an operation.
             if let write {
                 propose(write, as: sequence, slot, into: &directives)
             } else {
@@ -143,9 +144,9 @@ extension CoordinationServiceInstance {
         advanceReady(machine, into: &directives)
     }
 
-    /// A command will not be applied, or its outcome is unknown. Its stream is the commands of one
-    /// connection, or the leader's own. No new command of the stream is proposed while an earlier
-    /// one is unanswered.
+    /// A command will not be applied, or its outcome is unknown. `stream` is the ordered sequence
+    /// to which it belongs: the commands of one connection, or the leader's own. No new command of
+    /// the stream is proposed while an earlier one is unanswered.
     ///
     /// Commands that are bound to a term wait for the next leader, up to `lostWriteTimeout`.
     /// Otherwise the connection is closed, as ZooKeeper's clients expect. Once they have
@@ -189,6 +190,7 @@ extension CoordinationServiceInstance {
             if requester.xid.rawValue &- sequence > 0 { drop(slot, into: &directives) }
             return
         }
+        // Ephemeral znodes remain to be deleted. Another reply follows when they are gone.
         if case .sessionClosing = reply.outcome { return }
         guard let request = table[slot].queue.popFirst() else { return }
         counters.outstanding -= 1
@@ -237,6 +239,8 @@ extension CoordinationServiceInstance {
         write(slot) { $0.write(reply: header, body) }
     }
 
+    /// Answers a `reconfig` with the new configuration, as ZooKeeper does. It is read as the
+    /// superuser, so that the znode's ACL cannot refuse the read.
     private mutating func answerReconfiguration(
         _ stat: ZnodeStat, zxid: Zxid, _ request: PendingRequest, _ slot: Int,
         _ machine: CoordinationMachine

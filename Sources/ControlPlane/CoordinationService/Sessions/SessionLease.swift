@@ -4,16 +4,17 @@ import Base
 ///
 /// A client assumes that it holds its locks for two thirds of its timeout after the last byte that
 /// it has received. If a node that is cut off from the leader went on answering, the leader could
-/// expire the session and give a lock to a second client meanwhile. So a node answers only in the
-/// first quarter of the lease, which leaves a twelfth for the network.
+/// expire the session and give a lock to a second client meanwhile. The lease is as long as the
+/// timeout, so a node answers only in its first quarter. With the client's two thirds, that leaves
+/// a twelfth for the network.
 ///
 /// For example, the timeout is 12 s, and the last confirmed touch (a report to the leader that the
 /// client was active) was sent at 0 s. The session cannot expire before 12 s. The node answers
 /// until 3 s, so the client gives its locks up at 11 s, plus the network's delay. Later output
 /// waits until another touch is confirmed.
 struct SessionLease: Sendable {
-    /// When the handshake or the last confirmed touch was sent to the leader. No leader counts the
-    /// session's timeout from an earlier moment.
+    /// When the client's connect request or the last confirmed touch was sent to the leader. No
+    /// leader counts the session's timeout from an earlier moment.
     var confirmedAt: Instant
     /// When the last touch was sent to the present leader.
     var touchedAt: Instant

@@ -60,8 +60,8 @@ extension ZnodePath {
         return isDots ? .relativeComponent(offset: range.upperBound) : nil
     }
 
-    /// Returns the length in bytes of the character at `offset`, which is not ASCII, or 0 if it is
-    /// forbidden.
+    /// Returns the length in bytes of the character at `offset`, which is not printable ASCII, or 0
+    /// if it is forbidden.
     private static func allowedLength(in bytes: UnsafeRawBufferPointer, at offset: Int) -> Int {
         let left = bytes.count - offset
         let first = bytes[offset]

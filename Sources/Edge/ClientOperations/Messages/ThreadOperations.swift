@@ -21,6 +21,7 @@ struct ListThreads: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let given = request.query
+        // This `ShownChats` is a placeholder, until `next` has the user's chat list.
         query = ThreadQuery(
             ShownChats(CountedChats(user: request.user, except: [])),
             chat: try given.number("chat").map(ChatID.init(rawValue:)),
@@ -60,6 +61,8 @@ struct ListThreads: Operation {
             }
             return bytes < Self.pageBytesMaximum
         }
+        // The next page continues after the last row, if rows were cut off here. Otherwise it
+        // continues after the last thread that the search has looked at.
         let reached = shown.count < found.threads.count ? shown.last?.place : found.reached
         let page = ThreadPage(threads: shown.map(ThreadRow.init), cursor: reached?.cursor)
         guard !shown.isEmpty else { return .end(.body(status: 200, page.encoded())) }

@@ -9,9 +9,9 @@ import MessageWire
 extension GatewayInstance {
     // MARK: - Signs
 
-    /// Records the sign in a frame. It is called when the frame arrives and not when it starts, so
-    /// that a queued frame cannot undo a later ping with `front: false`, which says that the app
-    /// has gone to the background.
+    /// Records the sign in a frame. It is called when the frame arrives and not when it leaves the
+    /// connection's queue, so that a queued frame cannot undo a later ping with `front: false`,
+    /// which says that the app has gone to the background.
     mutating func recordSign(in frame: ClientFrame, on connection: ConnectionID) {
         switch frame {
         case .send, .typing(_, isOn: true): recordSign(on: connection, at: now.monotonic)
@@ -56,6 +56,8 @@ extension GatewayInstance {
         }
     }
 
+    /// Remembers a read mark. It becomes a sign only if it moves the read position, which
+    /// `recordMove` learns later.
     private mutating func recordMark(
         _ chat: ChatID, read: SequenceNumber, on connection: ConnectionID
     ) {

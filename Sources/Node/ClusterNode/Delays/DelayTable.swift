@@ -16,7 +16,8 @@ package struct DelayTable: Sendable {
     private static let confirmationRoundTripMaximum: Duration = .seconds(1)
 
     package let own: NodeID
-    /// This node and the peers that it hears. A peer that sends no reports has nil.
+    /// This node and the peers that it hears, that is, the responsive ones. A peer that does not
+    /// report its delays has nil.
     private let nodes: SortedMap<NodeID, NodeDelays?>
     /// This node's longest round trip to each peer in the last seconds. Time-outs allow for these
     /// peaks, or a delay that comes and goes would depose the leader each time.
@@ -58,7 +59,8 @@ package struct DelayTable: Sendable {
         delays.slowest = delay(ofFastest: voters.count, among: voters)
         // A leader steps down if a quorum takes longer than `roundMaximum` to confirm a heartbeat.
         // A slow leader of the coordination group gets healthy nodes fenced, so its limit is short.
-        // Other leaders have time for a transfer, and a burst of writes should not depose them.
+        // Another leader has a limit only while it is slow, and a longer one: it can take the time
+        // to transfer its leadership, and a burst of writes should not depose it.
         let isUrgent = group == GroupNumbers.coordination
         guard isUrgent || isSlow(own, among: voters) else { return delays }
         let limit = settings.quorumTimeout * (isUrgent ? 1 : 2)
@@ -78,7 +80,7 @@ package struct DelayTable: Sendable {
 
     // MARK: Comparing voters
 
-    /// Whether a majority of `voters` would be much faster without `node` than it is as their
+    /// Whether a majority of `voters` would be much faster without `node` than with `node` as their
     /// leader.
     package func isSlow(_ node: NodeID, among voters: [NodeID]) -> Bool {
         guard let measured = self[node], measured.sync > .zero || !measured.roundTrips.isEmpty,

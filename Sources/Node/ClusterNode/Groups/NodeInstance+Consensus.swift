@@ -17,9 +17,10 @@ extension NodeInstance {
             return
         }
         guard accepts(envelope.to, in: section.group) else {
-            // A leader knows a replica of this node that is gone: the disk was wiped, or another
-            // leader had it removed at the same time. This node creates a new one, which then tells
-            // the leader its id.
+            // The leader sends to a replica of this node that is gone: the disk was wiped, or
+            // another leader had it removed. This node creates an empty one, which then tells the
+            // leader its id. The exception is a successor of a split whose replica the node can
+            // still make from its replica of the parent (`canBegin`).
             if envelope.content.isFromLeader, envelope.to != .none,
                 replicas.lacksReplica(of: section.group, forLeaderIn: envelope.content.term),
                 !replicas.canBegin(section.group, as: envelope.to, tables: tables)

@@ -14,7 +14,8 @@ import Settings
 
 /// Creates, restores and removes this node's replicas, and tells the other components.
 extension NodeInstance {
-    /// Restores the log's replicas, and creates those that this node may bootstrap at once.
+    /// Restores the replicas that the write-ahead log has. If this node is an initial voter of a
+    /// new cluster, it also creates its replica of the coordination group.
     mutating func restoreReplicas(
         _ recovery: Recovery, _ images: SortedMap<ReplicaGroupID, SnapshotImage>, seed: UInt64,
         at moment: Moment
@@ -53,7 +54,7 @@ extension NodeInstance {
         storage.createReplica(ReplicaBlueprint.newID(&random), of: group, requester: requester)
     }
 
-    /// The id of an empty replica is durable.
+    /// Adds the empty replica that `createReplica` began, now that its id is durable.
     mutating func addEmptyReplica(
         _ replica: ReplicaID, of group: ReplicaGroupID, requester: NodeID?, at moment: Moment
     ) {
@@ -63,13 +64,14 @@ extension NodeInstance {
         }
         observations.append(.replicaCreated(group, replica))
         if let requester { sendToPeers([.created(replica, of: group, to: requester)]) }
-        // Check only this group for a bootstrap. Another group's replica may be durable but not
-        // added yet, and would be created twice.
+        // Check whether the group must be bootstrapped, but check no other group. Another group's
+        // replica may be durable but not added yet, and would be created twice.
         reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
-    /// Adds the replica of a successor or of a rebuilt group, once the log has recorded the replica
-    /// and its first snapshot, which is `image`.
+    /// Adds the replica of a split's successor or of a rebuilt group, once the log has recorded the
+    /// replica and its first snapshot, which is `image`. An operator rebuilds a group that has lost
+    /// all its replicas, from a backup or from nothing.
     mutating func addSuccessor(_ image: SuccessorImage, as replica: ReplicaID, at moment: Moment) {
         let group = image.material.group
         if isPlanted(.successorBegunTwice) { _ = replicas.remove(group) }
@@ -80,7 +82,8 @@ extension NodeInstance {
         let index = image.material.position.index
         guard !rebuilder.call({ $0.takeReplica(replica, of: group) }) else {
             observations.append(.groupRecovered(group, commit: index, last: index))
-            // Another operator may have ordered a later recovery meanwhile.
+            // This is the rebuilt replica. Another operator may have ordered a later recovery of
+            // its group meanwhile.
             return reconcile([group], by: LostMajority.check, at: moment)
         }
         observations.append(.successorBegan(group, at: index))

@@ -5,8 +5,12 @@ import Placement
 import Settings
 
 /// Decides when to delete the history files of a group that has no replica on this node. Such a
-/// group is called an orphan. The parent of a split stays an orphan until its successors here have
-/// listed the files that they share.
+/// group is called an orphan. Each group on the node keeps a list of the files that it needs, and a
+/// file is deleted when no list has it. So the parent of a split stays an orphan, with its list,
+/// until its successors here have put the shared files on their own lists.
+///
+/// A group is *retired* when it was split and the controller has deleted its assignment. The
+/// *published* partition map is the one that the controller has written into the tables.
 extension HistoryStore {
     /// Begins to give up the files of each orphan that this node no longer needs.
     ///
@@ -15,10 +19,11 @@ extension HistoryStore {
         of node: NodeID, tables: ClusterTables, replicas: ReplicaSet,
         storage: NodeStorage, isFenced: Bool, at now: Instant
     ) {
-        // While the node is fenced or has set a damaged log aside, an orphan's files may be the
-        // last copies. So the node keeps its orphans until that is over. The only exception is a
-        // group that has not split, and whose replica the node has removed itself.
+        // While the node is fenced or has set a damaged log aside (`hasLeftFiles`), an orphan's
+        // files may be the last copies. So the node keeps its orphans until that is over. The only
+        // exception is a group that has not split, and whose replica the node has removed itself.
         let isSound = !isFenced && !storage.hasLeftFiles
+        // The cluster's format is not read yet, or is too old for this program.
         guard tables.isServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
@@ -26,7 +31,7 @@ extension HistoryStore {
             let share = share(ofOrphan: group, tables: tables, replicas: replicas)
             let isRetired = tables.hasRetired(group, with: share)
             let readers = tables.readers(ofOrphan: group, with: share)?.filter {
-                // A successor's replica on this node lists the files that it needs.
+                // A successor on this node need not be asked: its own list keeps its files.
                 !replicas.hasReplica(of: $0)
             }
             guard isRetired || assignment?.successors.isEmpty == false else {
@@ -37,7 +42,8 @@ extension HistoryStore {
             }
             guard isSound, isRetired || isElsewhere || replicas.wasRemoved(group) else { continue }
             // Wait for the successors that this node has or will get. A successor lists the files
-            // that it needs only once it has its first state, and with it its `descent`.
+            // that it needs only once it has got a state, whose `descent` names its ancestors. A
+            // node that is short of disk space gets no new replica.
             var isAwaited = false
             for (id, planned) in tables.assignments
             where id > group && GroupNumbers.isSuccessor(id) && GroupNumbers.storesMessages(id) {
@@ -102,8 +108,8 @@ extension ClusterTables {
     /// node, because the files that a successor fetches are named after its ancestors.
     ///
     /// - Parameter share: nil if no replica on this node descends from the group. The group then
-    ///   counts as retired if a higher number is published, since groups are published in the order
-    ///   of their numbers.
+    ///   counts as retired if the published map lacks it but has a higher number, since groups
+    ///   enter that map in the order of their numbers.
     fileprivate func hasRetired(_ group: ReplicaGroupID, with share: GroupShare?) -> Bool {
         guard areComplete, assignments[group] == nil else { return false }
         if let share { return successors(ofRetired: share) != nil }

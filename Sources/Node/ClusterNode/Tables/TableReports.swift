@@ -7,7 +7,7 @@ import Replication
 import Settings
 
 // Reports of the cluster's tables for operators. A node answers at once, from what it read last.
-// While it is cut off the report says that it is fenced.
+// That may be outdated while the node is cut off, so each report says whether the node is fenced.
 
 extension RingStatus {
     /// - Parameter withRuns: whether to list the whole ring, as runs of adjacent arcs that have the
@@ -72,6 +72,8 @@ extension PlacementStatus {
         _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet,
         router: RequestRouter<Purpose>, isFenced: Bool
     ) {
+        // Prefer the partition map that the controller has written (published) to the one by which
+        // this node routes, which may switch to a split's successors earlier or later.
         self.init(
             node: plan.node, isFenced: isFenced,
             partitionsEpoch: (tables.publishedPartitions ?? tables.partitions).epoch,

@@ -11,6 +11,7 @@ extension NodeShell {
     private static var silenceMaximum: Duration { .seconds(3) }
 
     func accept(from listener: Listener) {
+        // While too many TLS handshakes are under way, new clients wait in the kernel.
         if listener.port == .client, threads.isBackedUp { return pauseAccepting(on: .client) }
         // Accept only a few at a time, so that many new connections do not hold up the event loop.
         // Accept even fewer while clients wait to be read.
@@ -97,8 +98,8 @@ extension NodeShell {
         }
     }
 
-    /// Takes the addresses of the node list, and divides the descriptors anew: each node takes some
-    /// from the clients' share.
+    /// Adopts the addresses of the node list, and divides the file descriptors anew: the links to
+    /// each node leave fewer for clients.
     func locatePeers(_ addresses: SortedMap<NodeID, String>) {
         peers.follow(addresses)
         descriptors = descriptorBudget(bucketsCount: bucketWorker == nil ? 0 : 1)
@@ -132,6 +133,8 @@ extension NodeShell {
                 peers.node(at: endpoint).map { .nameUnknown($0, reason: "\(failure)") }
                     ?? ShellObservation.seedUnknown(reason: "\(failure)"))
         }
+        // Tell the node only if the name's addresses have changed. The name may be that of a seed,
+        // an address at which this node first contacts the cluster.
         guard peers.lookedUp(endpoint, addresses, at: SystemClock.instant()) else { return }
         handle(.seedResolved("\(endpoint)", addressesCount: addresses?.count ?? 0))
     }
@@ -159,6 +162,8 @@ extension NodeShell {
             try connection.transport.socket.finishConnecting()
         } catch {
             drop(connection)
+            // A refusal shows that the peer's process is gone, unless the peer's name has several
+            // addresses and it may never have listened on this one.
             let isGone = error.isRefused && connection.dial.map(peers.isConclusive) == true
             return handle(.peerDialFailed(connection.id, wasRefused: isGone))
         }

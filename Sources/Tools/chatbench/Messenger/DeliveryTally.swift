@@ -8,12 +8,12 @@ struct DeliveryTally {
     private let members: Int
     /// A bit for each message and member.
     private var arrived: [UInt64]
-    /// The times from the moment at which a message was to be sent to its arrival at another
+    /// The times from the moment for which a message was scheduled until its arrival at another
     /// member.
     private(set) var deliveries = Histogram()
     private(set) var doubledCount = 0
-    /// The times from the moment at which a message was to be sent to its sender's first delivery
-    /// or read receipt for it.
+    /// The times from the moment for which a message was scheduled until its sender got the first
+    /// delivery or read receipt for it.
     var receipts = Histogram()
     /// All frames that the users have received, except pongs.
     var framesCount = 0
@@ -32,8 +32,8 @@ struct DeliveryTally {
 
     /// Records that a message has reached a member other than its sender.
     ///
-    /// - Parameter isFetched: whether the member fetched the message after a gap. Such a page may
-    ///   overlap with what the member has, so it does not count as a double delivery.
+    /// - Parameter isFetched: whether the member fetched the message after a gap. A fetch may
+    ///   return messages that the member already has, so it does not count as a double delivery.
     mutating func record(_ number: Int, at member: Int, after time: Duration, isFetched: Bool) {
         guard numbers.contains(number) else { return }
         let bit = (number - numbers.lowerBound) * members + member
