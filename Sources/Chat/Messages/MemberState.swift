@@ -10,7 +10,8 @@ struct MemberState: Sendable {
         let ord: UInt64
     }
 
-    /// The maximum length of `own`. Before format 4, a further message moves `read` forward.
+    /// The maximum length of `own`. Before format 4, if the member sends a message while the list
+    /// is full, `read` moves past its oldest message.
     static let ownMessagesMaximum = 64
 
     let user: UserID
@@ -26,7 +27,8 @@ struct MemberState: Sendable {
     private(set) var readOrd: UInt64
     /// The member's devices have received the chat up to this entry.
     private(set) var delivered: SequenceNumber
-    /// The member's own messages after `read`, ascending. Only the rules before format 4 add to it.
+    /// The member's own messages after `read`, ascending, which must not count as unread. Only the
+    /// rules before format 4 add to this list.
     var own: [OwnMessage] = []
     /// The member has read all threads up to here. It is never after `read`, and equals `read`
     /// before format 4.
@@ -40,8 +42,8 @@ struct MemberState: Sendable {
     /// A client id contains the time at which it was made. This is the newest such time among the
     /// member's messages since the join; zero if the member has not written.
     var newestID = WallTime.zero
-    /// No flushed message of the member has a client id with a later time. It only saves lookups,
-    /// so it is not replicated state.
+    /// No flushed message of the member has a client id with a later time. So a later id is no
+    /// duplicate of one in the history files. This only saves reads, and is not replicated state.
     var newestFlushedID = WallTime.zero
 
     /// A new member, for whom everything up to the join at `seq` counts as read.

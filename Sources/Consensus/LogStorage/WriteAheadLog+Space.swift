@@ -143,6 +143,9 @@ extension WriteAheadLog {
         while spares.count > sparesMaximum {
             directives.append(.remove(spares.removeLast()))
         }
+        // Recovery needs no segment before `released`. Those up to `keptThrough` are set aside,
+        // because after damage they may have the last copy of an entry. Those up to
+        // `discardedThrough` may have purged texts, and become spares only if space is short.
         while segments.count > 1, segments[0].sequence < released {
             let segment = segments.removeFirst()
             if segment.sequence <= keptThrough {

@@ -19,7 +19,7 @@ struct RoundTripMeter: Sendable {
     private var sampledStamp: Int64
     /// The peer's last time stamp and when it arrived, for the echo.
     private var received: (stamp: Int64, at: Instant)?
-    /// What the peer has reported last.
+    /// The delays of the peer's disk and links, from its last report.
     private(set) var peerDelays: NodeDelays?
 
     /// - Parameter sentAt: when this node sent the frame whose answer has opened the link.

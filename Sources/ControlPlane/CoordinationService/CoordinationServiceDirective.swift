@@ -27,8 +27,9 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// later `readBarrier` must not overtake this message. If the message may have been lost, call
     /// `leaderChanged`.
     case tellLeader(NodeID, [CoordinationSessionID])
-    /// Changes the group's voters and publishes the new configuration for this requester. Call
-    /// `reconfigurationRefused` if that is not possible.
+    /// Changes the group's voters, and then writes the new configuration to `/zookeeper/config`.
+    /// The client gets its answer from that write. Call `reconfigurationRefused` if the change is
+    /// not possible.
     indirect case reconfigure(CoordinationReconfiguration)
     /// A client has sent a four-letter word, such as `ruok`. Answer it with
     /// `answer(_:on:vitals:machine:into:)`.

@@ -18,7 +18,7 @@ struct SeedList: Sendable {
         case refusal(NodeRefusal)
     }
 
-    /// The limit on consecutive hang-ups, for each address.
+    /// A node gives up joining when each address has hung up this many times in a row.
     private static let hangUpsMaximum = 10
 
     /// One reply for each address. Until the shell has looked a name up, it counts as one address.
@@ -69,7 +69,8 @@ struct SeedList: Sendable {
         }
     }
 
-    /// The refusal if all seeds have shown another cluster id.
+    /// The refusal if all addresses but this node's own have answered with another cluster id than
+    /// this node has; otherwise nil.
     var otherClusterID: NodeRefusal? {
         let refusal = Self.refusal(among: seeds.flatMap(\.replies))
         let areProved = seeds.flatMap(\.replies).allSatisfy {
@@ -81,6 +82,7 @@ struct SeedList: Sendable {
     /// Why a node that has not joined yet should give up.
     var refusalOfJoin: NodeRefusal? {
         for refusal in seeds.compactMap({ Self.refusal(among: $0.replies) }) {
+            // Another cluster id counts only if all seeds show one, see `otherClusterID`.
             if case .otherClusterID = refusal { continue }
             return refusal
         }

@@ -5,7 +5,7 @@ public struct TimelineID: Identifier, ByteCodable {
     public let rawValue: UInt32
     public init(rawValue: UInt32) { self.rawValue = rawValue }
 
-    /// Stands for all that a group did before format 3.
+    /// The id of a group's history before format 3, which introduced timelines.
     public static let unnamed = TimelineID(0)
 }
 
@@ -72,7 +72,8 @@ public struct Timeline: Hashable, Sendable {
 
 /// The latest timelines of a group. Each descends from the one before.
 public struct Timelines: Hashable, Sendable {
-    /// Older timelines are forgotten, and their backups count as those of another history.
+    /// Older timelines are forgotten. A backup from one of them then no longer counts as part of
+    /// this group's history.
     public static let keptMaximum = 64
 
     /// The oldest first.
@@ -118,6 +119,7 @@ public struct Timelines: Hashable, Sendable {
         if let place = kept.lastIndex(where: { $0.id == id }) {
             next = place + 1
         } else if id == .unnamed, kept.count == count {
+            // No timeline is forgotten, so the first one follows the history before format 3.
             next = 0
         } else {
             return false

@@ -2,16 +2,16 @@ import ChatSchema
 public import ChatWire
 public import MessageWire
 
-// The types of the operations are internal to this module. These are the few facts that the gateway
-// must know about particular ones.
+// The types of the operations are internal to this module. These members tell the gateway the
+// little that it must know about particular operations.
 extension Operation {
     /// Whether this call posts a message. For a user's HTTP request, the gateway then takes a
     /// faster path without the operation.
     public static var postsMessage: Bool { self == PostMessage.self }
     /// Whether this call downloads an attachment, and so obeys conditional headers.
     public static var downloads: Bool { self == GetAttachment.self }
-    /// Whether this call is a log-in or a refresh, for which the gateway must fill in
-    /// `OperationRequest.logInTerms`.
+    /// Whether this call is a log-in or a refresh. The gateway must then fill in
+    /// `OperationRequest.logInTerms`, with the client's IP address for example.
     public static var needsLogInTerms: Bool {
         self == OpenSession.self || self == RefreshSession.self
     }

@@ -56,7 +56,8 @@ public struct UserView: Sendable {
     }
 
     private mutating func progress(after step: Step) -> Progress {
-        // Skip the repairs that a read may send on the side. A view must change nothing.
+        // A read may also send a command, for example to store that a chat has returned from the
+        // archive. Skip it, because a view must change nothing.
         if case .tell(_, let next) = step { return progress(after: next) }
         if case .ask(let request) = step { return .ask(request) }
         operation = nil

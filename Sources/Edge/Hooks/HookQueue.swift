@@ -23,6 +23,7 @@ package struct HookQueue: Sendable {
         }
 
         fileprivate var line: LineID { LineID(reader: reader, chat: event.chat) }
+        /// The size in a hook's request, with the comma between two events.
         fileprivate var bytes: Int { (event.document?.count ?? 0) + 1 }
     }
 
@@ -40,8 +41,8 @@ package struct HookQueue: Sendable {
 
     private struct Line: Sendable {
         var items: ArraySlice<Item> = []
-        /// Whether the line waits for the answer to a request. Only entries and reports wait,
-        /// because they must arrive in order.
+        /// Whether the line waits for the answer to a request. Only a chat's entries and abuse
+        /// reports wait, because they must arrive in order. Notifications do not.
         var isBusy = false
     }
 
@@ -100,7 +101,8 @@ package struct HookQueue: Sendable {
             let time = retries.retryTime(of: item.event.lane)
             let isFull = itemsCount >= 4 * Self.itemsMaximum || !isOpen(at: now)
             guard time <= now, !isFull, item.line != refusedLine else {
-                // Only notifications have a receiver. Other events must stay in order.
+                // Only notifications have a receiver. Other events must stay in order, so the rest
+                // of their line is refused too.
                 if item.event.receiver == nil { refusedLine = item.line }
                 let next = time > now ? time : now + Self.checkInterval
                 settled.append(Settled(item: item, fate: .again(next)))
@@ -208,6 +210,7 @@ package struct HookQueue: Sendable {
     /// Keeps only the events of these readers. The other readers have ended.
     mutating func keep(_ readers: [HookReaderID], at now: Instant) {
         giveBack(at: now) { id, _ in !readers.contains(id.reader) }
+        // The events of those readers may have caused the route's failures, so forget the failures.
         retries.unpark()
     }
 
@@ -240,7 +243,7 @@ package struct HookQueue: Sendable {
     }
 }
 
-/// Names a reader for as long as its node leads the group.
+/// Identifies a `HookReader` on this node. A new reader never gets the id of an earlier one.
 package struct HookReaderID: Hashable, Comparable, Sendable {
     let rawValue: UInt64
 

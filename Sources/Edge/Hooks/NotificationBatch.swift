@@ -64,8 +64,8 @@ struct NotificationBatch: Sendable {
         let addingFriends: [UserID]
         var message: NoticeMessage?
 
-        /// Whether the entry may cause a notification. A join may only if another user has added
-        /// the member: as a chat request, or as a friend. Joins by imports and server keys may not.
+        /// Whether the entry may cause a notification. A join entry does so only if a stranger (by
+        /// a chat request) or a friend has added the member, and not an import or a server key.
         func mayNotify(with found: NoticeMessage) -> Bool {
             found.entry.kind != .join || found.isRequest || addingFriends.contains(found.entry.from)
         }
@@ -205,8 +205,8 @@ struct NotificationBatch: Sendable {
 }
 
 extension FilteringRecipient {
-    /// The partitions whose chats count for the user's total. A new chat can notify before the
-    /// user's membership group lists it, so its partition is added.
+    /// The partitions whose chats count for the user's total. A new chat can notify before it is in
+    /// the user's chat list, so its partition is added.
     fileprivate func partitions(including chat: ChatID) -> [PartitionID] {
         let own = PartitionID.of(chat: chat)
         let place = partitions.indices.lowerBound { partitions[$0] < own }

@@ -24,7 +24,8 @@ struct NotificationTarget: Sendable {
     /// Whether its events have the user's unread count over all chats, the `total` below. That
     /// costs a query to each message group with chats of the user.
     let hasBadges: Bool
-    /// Nil for a hook. A hook serves all push tokens to which the node does not send by itself.
+    /// Nil for a hook. A hook gets the notifications of all devices that the node cannot reach
+    /// through a push service itself.
     private let provider: PushProvider?
     private let push: PushSettings
 
@@ -96,6 +97,7 @@ struct NotificationTarget: Sendable {
             return HookEvent(invitation, for: receiver, total: total)
         }
         let payload = Self.payload(.invitation(invitation), for: receiver, on: route, total: total)
+        // An invitation without a group chat is a friend request, which has no chat and no `seq`.
         return HookEvent(
             chat: invitation.group?.chat ?? ChatID(0), seq: invitation.group?.seq ?? .zero,
             receiver: receiver, payload: payload)

@@ -52,6 +52,8 @@ public struct PushInstance<Ticket> {
     /// The token for APNs that is signed with the sandbox's key.
     private var sandboxTokens = SignedTokens()
     private var accessTokens = AccessTokens()
+    /// Which hosts are *known* to belong to the push service: the usual and the configured ones,
+    /// and those that have recently delivered a notice.
     private var hosts: ServiceHosts
     /// The tasks that wait for FCM's access token. The caller limits the number of notices.
     private var waiting: [Task] = []

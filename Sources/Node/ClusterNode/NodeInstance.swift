@@ -21,8 +21,8 @@ import Settings
 /// out. So no component is called while it is still working.
 ///
 /// What goes to the disk and to peers is collected over a whole iteration of the event loop (a
-/// turn) and leaves in `endTurn`: at most one write, one sync, and one frame for each peer and
-/// channel.
+/// turn) and leaves in `endTurn`: at most one write, one sync, and one frame on each connection to
+/// a peer.
 public struct NodeInstance: Sendable {
     /// Makes the compiler pass this large struct by address.
     private let byAddress = PassedByAddress()
@@ -55,7 +55,8 @@ public struct NodeInstance: Sendable {
     var chatRequests: ChatRequests
     /// Queries that go to several message groups, and whose answers are merged.
     var mergedQueries = MergedQueries<RequestPurpose>()
-    /// Acknowledgements that wait to learn which recipients hide their presence from the sender.
+    /// An acknowledgement tells the sender which recipients are offline. It waits here until the
+    /// node knows which of them hide that from the sender.
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
     /// Orders the purges that are due, and finds unused attachments.
@@ -64,7 +65,7 @@ public struct NodeInstance: Sendable {
         BucketMaintenance())
     /// Repairs the differences between groups after one of them has lost entries.
     var chatReconciler = ChatReconciler()
-    /// Brings the groups to their wanted leaders and voters.
+    /// Moves leaderships and replicas until each group has the leader and voters that it should.
     var reconciler: Boxed<GroupReconciler>
     /// Rebuilds a group that has lost every replica.
     var rebuilder = Boxed(GroupRebuilder())
@@ -72,7 +73,8 @@ public struct NodeInstance: Sendable {
 
     // Clients.
     var gateway: Component<GatewayInstance, GatewayDirective>
-    /// The start sets this and `controller`, and they are never nil afterwards.
+    /// Serves ZooKeeper clients, and holds the node's own ZooKeeper session. This and `controller`
+    /// are set while the node starts, and are never nil afterwards.
     var coordination: CoordinationServer?
     var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()
@@ -82,7 +84,7 @@ public struct NodeInstance: Sendable {
     /// The newest ring that this node knows. It is that of the configuration file until the node
     /// has read one in the tables.
     public internal(set) var ring: Ring
-    /// The facts about the process, as the shell has last measured them.
+    /// The shell's last measurements of the process.
     var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
@@ -103,7 +105,7 @@ public struct NodeInstance: Sendable {
     /// remembers a longer one.
     @inline(never) var isReady: Bool { storage.isRecovered && rollback.takesPart }
 
-    /// The work that hangs on this node's disk.
+    /// The operations on this node's disk that have made no progress for too long.
     public var diskStalls: [DiskStall] { storage.watch.stalls }
     public var spaceLevel: SpaceLevel { storage.level }
 
@@ -111,8 +113,8 @@ public struct NodeInstance: Sendable {
         /// The longest wait for snapshots. They only speed up the next start: the log has all the
         /// data.
         static let snapshotTimeout: Duration = .seconds(10)
-        /// The longest wait for the session to close. A working leader answers much sooner, and a
-        /// session that is not closed expires.
+        /// The longest wait for the node's ZooKeeper session to close. A working leader answers
+        /// much sooner, and a session that is not closed expires.
         static let leaveTimeout: Duration = .milliseconds(300)
 
         /// Until this time the node waits for its clients to leave.
@@ -182,9 +184,9 @@ public struct NodeInstance: Sendable {
     }
 
     /// Runs before any other work, for two reasons. The process may have been paused for so long
-    /// that the node must be fenced. And its wall clock may have been set. Clients get that clock's
-    /// time plus an offset, so if a clock that was 200 days behind is set right, the old offset
-    /// would make all tokens look expired.
+    /// that the node must be fenced. And its wall clock may have been set. The gateway adds an
+    /// offset to that clock, to get the time on which the nodes agree. If a clock that was 200 days
+    /// behind is set right, the old offset would make all tokens look expired.
     private mutating func checkClocks(at moment: Moment) {
         if peers.wasOwnClockSet(at: moment) { followClocks(at: moment) }
         keepFence(at: moment)
@@ -196,6 +198,7 @@ public struct NodeInstance: Sendable {
         watchDisk(at: moment)
         peers.timeDidAdvance(to: moment)
         rollback.timeDidAdvance(to: now)
+        // Asks to join the cluster, or looks for a peer.
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
@@ -203,6 +206,7 @@ public struct NodeInstance: Sendable {
         // argument, because almost every event of the store may begin a merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
+        // Passes on the received pieces of snapshots that have waited for disk space.
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
         for group in replicas.takeDueGroups(at: now) { drive(group, .timeAdvanced, at: moment) }
         router.timeDidAdvance(to: now)
@@ -229,8 +233,8 @@ public struct NodeInstance: Sendable {
         leaveIfDue(at: moment)
     }
 
-    /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own.
-    /// It goes by the last known space, because measurements of the disk may fail or hang.
+    /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own. It
+    /// does not wait for a new measurement of the free disk space, which may fail or hang.
     private mutating func runMaintenance(at moment: Moment) {
         maintainHistory(at: moment.monotonic)
         startSweepsAndRepairs(at: moment)
@@ -260,7 +264,8 @@ public struct NodeInstance: Sendable {
         if coordination?.hasDirectives == true { dispatch(at: moment, into: &directives) }
         let hasEndedProposals = coordination?.hasEndedProposals == true
         if hasEndedProposals { reportEndedProposals(at: moment) }
-        // All effects of applied entries have been taken by now: streams may go up to the last one.
+        // The effects of all applied entries have been collected by now, so the streams to the
+        // readers' nodes may advance to the last applied entry.
         if delivery.mayStream(at: moment.monotonic) { streamEntries(at: moment.monotonic) }
         settleRevocations(at: moment)
         if hasEndedProposals || delivery.hasDirectives || revocations.hasDirectives {
@@ -285,8 +290,8 @@ public struct NodeInstance: Sendable {
         }
         gateway.call { $0.endTurn(into: &$1) }
         if gateway.hasDirectives { dispatch(at: moment, into: &directives) }
-        // Send frames again, because the gateway may just have answered long polls that other nodes
-        // passed on.
+        // Send frames again, because the gateway may just have answered long-polling requests that
+        // other nodes have forwarded to it.
         flushPeers(at: moment, into: &directives)
         endStopIfDue(at: moment, into: &directives)
     }

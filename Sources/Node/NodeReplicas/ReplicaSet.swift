@@ -36,8 +36,8 @@ public struct ReplicaSet: Sendable {
     private(set) var coordination: [ReplicaInstance<CoordinationMachine>] = []
     public private(set) var membership: [ReplicaInstance<MembershipMachine>] = []
     public private(set) var messages: [ReplicaInstance<MessageMachine>] = []
-    /// A summary of each replica, for the questions of every loop iteration. If the node asked the
-    /// replica itself, the compiler might copy all of it.
+    /// A summary of each replica, such as its role and its next deadline, which each loop iteration
+    /// reads. If the node asked the replica itself, the compiler might copy all of it.
     private(set) var pulses = ReplicaPulses()
     private(set) var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
     /// The groups whose replica was removed from this node, each with that replica's last term.
@@ -211,6 +211,7 @@ public struct ReplicaSet: Sendable {
         updatePulse(of: group)
     }
 
+    /// Tells the replica how slow the group's voters are, so that it can adjust its timeouts.
     public mutating func setDelays(_ delays: RaftDelays, in group: ReplicaGroupID) {
         switch slots[group] {
         case .coordination: coordination[0].setDelays(delays)
@@ -220,7 +221,7 @@ public struct ReplicaSet: Sendable {
         }
     }
 
-    /// Whether any replica encodes or writes a snapshot.
+    /// Whether any replica is encoding or writing a snapshot, or waits to begin one.
     public var areKeepingSnapshots: Bool {
         coordination.readFirst { $0.isKeepingSnapshot } == true
             || membership.span.indices.contains { membership.span[$0].isKeepingSnapshot }
@@ -247,7 +248,8 @@ public struct ReplicaSet: Sendable {
         return messages[index].takeFromMachine { $0.takeBadges() }
     }
 
-    /// Passes the replica the answer that a worker thread has read from the history files.
+    /// Passes the replica the answer that a worker thread has read from the history files, so that
+    /// the state machine can cache it.
     public mutating func keep(
         _ answer: Bytes, of reading: any HistoryReading, in group: ReplicaGroupID
     ) {
@@ -283,9 +285,9 @@ public struct ReplicaSet: Sendable {
 
     // MARK: Requests
 
-    /// A sender is told which recipients are offline. This removes the recipients who hide that
-    /// from the sender, for example by a block. It returns the recipients that no replica here can
-    /// check, and leaves them in `recipients`.
+    /// A sender is told which recipients are offline. This removes those who hide that from the
+    /// sender, for example by a block. Returns the recipients that no replica on this node can
+    /// check, who also stay in `recipients`.
     public mutating func removeBlockers(
         of sender: UserID, from recipients: inout [UserID], in accounts: PartitionMap
     ) -> [UserID] {
@@ -343,6 +345,9 @@ public struct ReplicaSet: Sendable {
         pulses.recordRequest(to: group)
     }
 
+    /// Begins to change the group's Raft configuration.
+    ///
+    /// - Parameter unableToStore: the nodes whose disks are full or hang.
     public mutating func change(
         _ group: ReplicaGroupID, _ change: ConfigurationChange, unableToStore: [NodeID] = [],
         at now: Instant

@@ -25,8 +25,10 @@ enum CompatibilityForms {
         return forms
     }()
 
-    /// Each rule is a character or a range, `=`, and the plain form, in hexadecimal. With `+`, the
-    /// last character of the plain form increases by one for each character of the range.
+    /// Each rule is a character or a range, `=`, and the characters of the plain form, separated by
+    /// dots. All are hexadecimal: "FB01=66.69" turns the ligature of f and i into these letters.
+    /// With `+` in place of `=`, the last character of the plain form increases by one for each
+    /// character of the range.
     private static let rules = """
         AA=61 B5=3BC BA=6F 132=49.4A 133=69.6A 13F=4C.B7 140=6C.B7 149=2BC.6E 17F=73 1C4=44.5A.30C
         1C5=44.7A.30C 1C6=64.7A.30C 1C7=4C.4A 1C8=4C.6A 1C9=6C.6A 1CA=4E.4A 1CB=4E.6A 1CC=6E.6A

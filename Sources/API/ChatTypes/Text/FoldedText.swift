@@ -119,7 +119,8 @@ public struct FoldedText: Sendable {
         case (_, 0x649), (_, 0x6CC): "\u{64A}"
         // The consonants that begin a Korean syllable.
         case (_, 0x1100...0x115F): " " + String(part)
-        // Thai, Lao, Tibetan, Burmese, Khmer, Japanese; Chinese characters that replace others.
+        // Symbols, and scripts without spaces: Thai, Lao, Tibetan, Burmese, Khmer, Japanese.
+        // Chinese characters get here only as the plain forms of others, such as radicals.
         case (.otherSymbol, _), (_, 0xE00...0x109F), (_, 0x1780...0x17FF), (_, 0x3040...0x9FFF):
             " " + String(part) + " "
         case (.decimalNumber, _): String(Int(part.properties.numericValue ?? 0))

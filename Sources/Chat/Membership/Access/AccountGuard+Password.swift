@@ -26,8 +26,8 @@ extension AccountGuard {
 
     mutating func replacePassword(with new: Bytes, keeping kept: LogInID?) {
         // The signature of a mailed reset code covers the password's hash, so the new hash
-        // invalidates it. A code that confirms an address stays valid only if no other log-in,
-        // which may be a thief's, has entered that address.
+        // invalidates it. A code that confirms an email address stays valid only if the log-in
+        // `kept` exists and no other log-in, which may be a thief's, has entered that address.
         hash = new.detached()
         let author = access.addressAuthor
         let isKept = kept.flatMap(devices.logIn) != nil

@@ -1,7 +1,7 @@
 internal import Base
 internal import MembershipWire
 
-// Creates accounts with a password, and opens devices as format 1 does.
+// Creates devices, and accounts that have a password.
 extension MembershipMachine {
     mutating func register(
         name: String, displayName: String, email: String, hash: Bytes
@@ -16,8 +16,8 @@ extension MembershipMachine {
         guard !hash.isEmpty, hash.count <= MembershipBounds.passwordHashBytesMaximum else {
             return .refused(.invalidField("password"))
         }
-        // With several membership groups, the name's partition decides who gets the name. It has a
-        // pointer if an account of another group has the name.
+        // With several membership groups, the name's partition decides who gets the name. If an
+        // account of another group has the name, `pointers` says so.
         if isDivided {
             let key = UniqueKey(accountName)
             guard decides(key) else { return .referred(to: key.partition) }
@@ -29,7 +29,8 @@ extension MembershipMachine {
         return .registered(user)
     }
 
-    /// Creates a device or, if `device` is given, sets the label of that existing device.
+    /// Applies a log-in of format 1, which nodes no longer send. Creates a device or, if `device`
+    /// is given, sets the label of that existing device.
     mutating func openDevice(
         of user: UserID, _ device: DeviceID?, label: String
     ) -> MembershipReply {

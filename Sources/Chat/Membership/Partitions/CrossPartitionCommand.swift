@@ -11,7 +11,8 @@ internal import MembershipWire
 /// leaves the group chat that has just added it.
 ///
 /// A "pair" is two users. The partition of the user with the smaller id decides their friendship
-/// and whether they have a direct chat. A "key" is a `UniqueKey`, such as a name.
+/// and whether they have a direct chat. A "key" is a `UniqueKey`, such as a name, and a `Pointer`
+/// says which user or chat has it.
 enum CrossPartitionCommand: Hashable, Sendable {
     // From a chat to a member.
 
@@ -22,7 +23,7 @@ enum CrossPartitionCommand: Hashable, Sendable {
     case unlist(ChatID, for: UserID)
     /// The message group has applied the member's removal.
     case left(ChatID, by: UserID)
-    /// The member has written or read, which accepts a chat request.
+    /// The member has written or read in the chat. If it is a chat request, that accepts it.
     case answered(ChatID, by: UserID)
     /// The sender opens a direct chat that the user has declined, which is a new chat request.
     case askAgain(ChatID, of: UserID, sender: UserID)
@@ -32,8 +33,8 @@ enum CrossPartitionCommand: Hashable, Sendable {
     /// The user leaves a group chat, for example after declining it or because the account is
     /// deleted.
     case leave(ChatID, by: UserID)
-    /// Reports that the chat is in the user's chat list. The chat's group stores the marks (whether
-    /// the user is a bot or disabled), or answers with `unlist` if the user is not a member.
+    /// Reports that the chat is in the user's chat list. The chat's group stores the `MemberMarks`
+    /// (whether the user is a bot or disabled), or answers with `unlist` if the user is no member.
     case listed(ChatID, by: UserID, MemberMarks)
     /// The user's devices have changed. Chats that are not end-to-end encrypted ignore it.
     case devices(ChatID, of: UserID, DeviceChange)
@@ -45,7 +46,8 @@ enum CrossPartitionCommand: Hashable, Sendable {
     /// Ends a friendship or a friend request. With `declined`, it ends only a friend request that
     /// the second user has sent to the first.
     case endRelation(of: UserID, with: UserID, FriendChange)
-    /// Asks the pair's partition to send the relation again.
+    /// Asks the pair's partition to send the first user a `relation` command again, to repair
+    /// differences after a group has lost entries.
     case checkRelation(of: UserID, with: UserID)
 
     // From a pair to its direct chat, or to one of its users.
@@ -88,7 +90,8 @@ enum CrossPartitionCommand: Hashable, Sendable {
     /// Tells the partition of a group chat's creator which chat to return for retries with this
     /// `Idempotency-Key`.
     case created(by: UserID, key: Bytes, FoundChat)
-    /// Tells the partition of the reports to remove their copies of messages by this user.
+    /// Tells the partition that stores abuse reports to remove their copies of this user's
+    /// messages.
     case erased(UserID)
     /// Tells a user that the other member of a direct chat is deleted.
     case peerDeleted(UserID, of: UserID)
@@ -117,6 +120,7 @@ enum CrossPartitionCommand: Hashable, Sendable {
         case .move(let key, let chat, _): (.inAccounts(chat), key.partition)
         case .identityEnded(let key, let user): (.inAccounts(user), key.partition)
         case .dropClaim(let key): (nil, key.partition)
+        // `referral` is always set in this command, so the fallback does not matter.
         case .claimed(_, let context): (nil, context.referral?.partition ?? .moderation)
         case .dropPush(let key, let pointer): (key.partition, .inAccounts(id: pointer.id))
         case .checkKey(let key, let id, _): (key.partition, .inAccounts(id: id))
@@ -139,7 +143,8 @@ struct WritingRight: Hashable, Sendable {
     var pair: DirectPair { DirectPair(giver, writer) }
 }
 
-/// What a chat must know of a member whose account is in another group.
+/// The flags that a chat must know of a member whose account is in another group. They have nothing
+/// to do with read marks.
 struct MemberMarks: OptionSet, Hashable, Sendable {
     static let disabled = MemberMarks(rawValue: 1)
     static let bot = MemberMarks(rawValue: 2)
@@ -162,7 +167,8 @@ extension WritingRight: ByteCodable {
 extension MemberMarks: ByteCodable {}
 
 extension CrossPartitionCommand: ByteCodable {
-    /// The first bytes of each `dropPush` of this key.
+    /// The bytes with which each encoded `dropPush` of this key begins, whatever its pointer. With
+    /// them the caller finds such commands in a queue without decoding any.
     static func startOfDrop(of key: UniqueKey) -> [UInt8] {
         let pointer = Pointer.claim
         return dropPush(key, pointer).encoded().array.dropLast(pointer.encoded().count)

@@ -5,7 +5,8 @@ internal import MembershipWire
 // Makes the state of a successor in a split (see `GroupEnd`). A group with all partitions can look
 // up every user and chat. A successor cannot, so it stores copies of what it needs from other
 // groups: the owners of unique keys such as names (`PointerTable`), the other members of direct
-// chats, and flags of members such as "bot" (`MemberMarks`).
+// chats, and flags of members such as "bot" (`MemberMarks`). A *divided* group is one that has
+// only some of the partitions.
 extension MembershipMachine {
     /// The successor shares the records of users and chats with its parent, without copying them.
     /// Only the lookup tables are built anew.
@@ -29,6 +30,7 @@ extension MembershipMachine {
         where range.contains(pointers.rows[place].key.partition) {
             next.pointers[pointers.rows[place].key] = pointers.rows[place].pointer
         }
+        // These map indexes in `users` and `chats` to ids. New ids go on from the parent's.
         next.restores.users = Numbering(in: range, from: user(at: users.count).rawValue)
         next.restores.chats = Numbering(in: range, from: nextChat.rawValue)
         // Few accounts are bots or disabled. Collecting them first saves a search among all users
@@ -88,7 +90,8 @@ extension MembershipMachine {
 
     // MARK: Snapshots
 
-    /// The first byte of a divided group's snapshot. It differs from every version byte.
+    /// The first byte of a divided group's snapshot. No snapshot version has this number, so a
+    /// reader can tell such a snapshot from that of a group with all partitions.
     static let dividedTag: UInt8 = 98
 
     /// Reads the prefix of a `DividedSnapshot`, and returns the ids of its users and chats. Nil for
@@ -102,6 +105,7 @@ extension MembershipMachine {
         try rest.expect(isDivided, "a successor with all partitions")
         let ids = (try Numbering(&rest, in: partitions), try Numbering(&rest, in: partitions))
         (pointers, crossPartitionQueue, trails, knowsOfErasure) = try rest.readFields()
+        // The snapshot says only whether any account was erased, and not how many.
         erasuresCount = knowsOfErasure ? 1 : 0
         reader = rest
         return ids

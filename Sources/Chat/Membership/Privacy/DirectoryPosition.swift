@@ -7,7 +7,8 @@ struct DirectoryPosition {
     private static let mark: UInt64 = 1 << 63
 
     /// `partition` is the first partition of the group that is being read. `end` is the partition
-    /// after its last, or 0 if that is not known yet.
+    /// after its last, or 0 if that is not known yet. If the group's range has another end at the
+    /// next page, the group has been split, and `place` no longer holds.
     let partition: PartitionID
     let end: UInt16
     /// The index of the next account in that group.

@@ -15,6 +15,7 @@ extension MembershipMachine {
         case .profiles(.account(let name), _) where EmailAddress(name) != nil:
             return .refused(.notFound)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
+        // Nodes no longer send this query. `directoryByWords` has replaced it.
         case .directory: return .refused(.undecodable)
         case .directoryByWords(let text, let position, let viewer):
             return directory(text, from: position, for: viewer)
@@ -31,6 +32,8 @@ extension MembershipMachine {
             guard let index = index(of: chat) else { return .refused(.notFound) }
             let members = chats[index].members.map(\.user)
             let among = PartitionQuery.blockers(of: user, among: members)
+            // If other groups store some of the members' accounts, the caller must ask them too. So
+            // the answer is the query to ask instead.
             return members.allSatisfy(holds)
                 ? answer(partition: among) : .partition(.instead(.partition(among)))
         case .bans(let chat, let user):
@@ -69,12 +72,13 @@ extension MembershipMachine {
         has(UserBlock(by: user, user: viewer))
     }
 
-    /// Whether the viewer may find the user. Some viewers find only those who share a chat with
-    /// them.
+    /// Whether the viewer may find the user. A viewer with `needsSharedChat` finds only users who
+    /// have one of the viewer's chats in their chat list.
     func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
         guard viewer.needsSharedChat, user != viewer.user else { return true }
         guard let one = index(of: user) else { return false }
         guard let other = index(of: viewer.user) else {
+            // The viewer's account is in another group, so the query has brought its chats along.
             return viewer.chats?.contains(where: users[one].isListed) ?? false
         }
         let (fewer, more) =
@@ -123,6 +127,8 @@ extension MembershipMachine {
                 friends.hasBlocked($0) || has(UserBlock(by: $0, user: sign.user))
             }
         case .receipt:
+            // If the user has declined the chat request, nobody gets a receipt. While the request
+            // is open, the user's choice of who may see their presence applies to receipts too.
             let request = users[index].settings[sign.chat]?.request
             if request?.isDeclined == true { return sign.audience }
             if request != nil { return sign.audience.filter { hidesAbsence(sign.user, from: $0) } }

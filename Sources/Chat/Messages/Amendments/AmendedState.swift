@@ -74,6 +74,8 @@ struct AmendmentSummary: Hashable, Sendable {
 
 extension AmendmentSummary: ByteCodable {
     func encode(into writer: inout ByteWriter) {
+        // Without a thread this writes nothing, so the bytes are those of the formats before
+        // threads.
         writer.write(addition: thread)
         writer.write(state, reactions)
     }

@@ -6,9 +6,8 @@ internal import Settings
 /// How many MLS commits an end-to-end encrypted chat has, and which of them carry a welcome or a
 /// GroupInfo. Devices fetch these to join the MLS group.
 ///
-/// Any member can send junk in a welcome or a GroupInfo, and the chat cannot tell. So each list has
-/// room for twice as many as one sender may fill. One member then never displaces the newest ones
-/// of the others.
+/// Any member can send junk in a welcome or a GroupInfo, and the chat cannot tell. So one sender
+/// may fill only half of each list of them, and cannot push out the newest ones of other members.
 struct Commits: Sendable {
     /// Where one welcome or GroupInfo is: in the entry of the commit at `seq`.
     private struct Place: Sendable {
@@ -25,7 +24,8 @@ struct Commits: Sendable {
     /// newest may belong to a commit that clients reject.
     private static let deviceWelcomesMaximum = 3
     /// The most welcomes from one sender for all devices of a member. The message group does not
-    /// know which devices exist, so it needs this second limit.
+    /// know which devices exist, so it needs this second limit. The `+ 1` leaves room for one
+    /// commit that names only invented devices.
     private static let userWelcomesMaximum =
         (deviceWelcomesMaximum + 1) * CommitWelcome.userDevicesMaximum
     /// The most GroupInfos from one sender. Only that of the last valid commit is of use.
@@ -182,7 +182,7 @@ extension Commits: ByteCodable {
 }
 
 /// Reads the welcomes for one device, or the GroupInfos, from the entries of their commits. `load`
-/// reads from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
+/// reads from the history files. If an entry cannot be read, the error says where it is stored.
 struct WelcomesReading: EntryReading {
     let history: ChatHistory
     /// Nil for the GroupInfos.

@@ -104,8 +104,8 @@ struct Expiry: Sendable {
         isUsed && (entry.plainText == nil && entry.plainReply == nil || hasOrHadRetention)
     }
 
-    /// An expired entry without its content, or any other entry with the time at which it will
-    /// expire.
+    /// The entry as readers get it. An expired entry loses its content. An entry that will expire
+    /// says when, and a retention can make that earlier than the end of its timer.
     func show(_ entry: ChatEntry) -> ChatEntry {
         guard isUsed, var lifetime = entry.lifetime else { return entry }
         if hasEnded(lifetime) { return entry.expired }

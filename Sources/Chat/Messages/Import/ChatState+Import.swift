@@ -99,7 +99,7 @@ extension ChatState {
         return .stored(head)
     }
 
-    /// Lists an author who is not a member as a former member. An export of that user's data must
+    /// Stores an author who is not a member as a former member. An export of that user's data must
     /// find this chat, although no entry says that the user has left.
     mutating func recordFormerAuthor(_ user: UserID) {
         guard formerMembers.count < Self.formerMembersMaximum, !formerMembers.contains(user) else {

@@ -39,7 +39,8 @@ struct UnsentQueue {
         return chats.values.flatMap(\.messages).sorted { $0.number < $1.number }
     }
 
-    /// Finds a message by its first client id, or by its present one.
+    /// Finds a message by its first client id or its present one. A message gets a new id if the
+    /// cluster finds the time in the id too old or too far ahead.
     func message(_ id: ClientMessageID, in chat: ChatID) -> UnsentMessage? {
         chats[chat]?.messages.first { $0.id == id || $0.clientID == id }
     }

@@ -37,7 +37,7 @@ struct KeyPage: Sendable {
 
     var memoryBytes: Int { bytes.count + points.count * MemoryLayout<RestartPoint>.stride }
 
-    /// - Parameter postingsEnd: all postings of the segment are below it.
+    /// - Parameter postingsEnd: all valid postings of this page are below it.
     func visitPostings(
         of keys: ClosedRange<IndexKey>, below postingsEnd: Int, _ visit: (Int) -> Void
     ) throws(DecodeFailure) {

@@ -38,7 +38,8 @@ public struct OfferReply: Hashable, Sendable, ByteCodable {
     var released: [HistoryFile] = []
     /// The leader lacks them, and will fetch them.
     var wanted: [HistoryFile] = []
-    /// The node must keep these. The leader lacks their contents, but cannot use the files now.
+    /// The node must keep these. The leader lacks their contents, but cannot use the files now, for
+    /// example because they may have messages that a recovery has given up.
     var retained: [HistoryFile] = []
 
     init() {}

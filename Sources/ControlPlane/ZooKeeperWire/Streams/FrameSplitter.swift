@@ -7,7 +7,7 @@ import Base
 struct FrameSplitter: Sendable {
     /// Received bytes that have not been processed.
     private var arrived = Bytes()
-    /// The beginning of a frame that arrives in pieces, with its length.
+    /// The beginning of a frame that arrives in pieces, including its length prefix.
     private var partial = ByteWriter()
 
     var heldBytes: Int { arrived.count + partial.count }
@@ -33,7 +33,7 @@ struct FrameSplitter: Sendable {
         return partial.withUnsafeBytes(Self.head)
     }
 
-    /// Returns the next frame without its length, or nil until it is complete.
+    /// Returns the next frame without its length prefix, or nil until it is complete.
     mutating func next(bytesMaximum: Int) throws(ZooKeeperStreamFailure) -> Bytes? {
         guard let head = nextHead() else { return nil }
         let length = Int32(bitPattern: head)

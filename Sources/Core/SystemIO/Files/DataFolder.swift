@@ -78,7 +78,8 @@ public struct DataFolder: Sendable {
         return (0..<Self.subfoldersCount).map(subfolder(ofFlush:)).filter(\.exists) + [parent]
     }
 
-    /// Nil unless the name is that of a part, finished or not.
+    /// Nil unless the name is that of an attachment part, which may still be being written. Such a
+    /// name begins with "attachment-GROUP-FLUSH-".
     private func subfolder(of name: String) -> Folder? {
         guard name.hasPrefix(AttachmentPart.namePrefix) else { return nil }
         let words = name.utf8.split(separator: UInt8(ascii: "-"), maxSplits: 3)

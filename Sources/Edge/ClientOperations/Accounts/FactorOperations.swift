@@ -52,6 +52,7 @@ struct BeginFactor: Operation, ProvenOperation {
     /// Takes the 128 random bits that `.makeSecret` has asked for. Their type is named after
     /// invites, which use them too.
     mutating func next(_ random: InviteSecret) -> Step? {
+        // The hash stretches the 128 bits to the 160 bits of a TOTP secret.
         secret = SHA256.hash(random.encoded()).slice(0..<TOTP.secretBytes)
         return check.decide(.beginFactor(secret: secret))
     }

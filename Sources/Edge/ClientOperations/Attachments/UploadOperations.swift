@@ -77,6 +77,7 @@ struct DeleteUpload: Operation {
             owner = upload.owner
             return deletion
         case .page(.refused(.attachmentMissing)): return .end(.noContent)
+        // `marked` is the reply to most successful commands that have no result.
         case .message(.marked): return end(.noContent, as: "done")
         default:
             let report = ErrorReport(answer)

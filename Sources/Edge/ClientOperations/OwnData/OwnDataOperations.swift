@@ -17,7 +17,8 @@ extension OperationTable {
 /// Changes how the user sees a chat: muted, pinned, archived or cleared.
 ///
 /// A chat can be archived until its next message, which makes it *return* to the list. To detect
-/// that, the account stores the chat's last activity, read from the chat's row in the chat list.
+/// that, the account stores the chat's last activity. That is read from the chat's *row*, the
+/// summary that the chat list shows of it.
 struct PutSettings: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write), audit: .never)
@@ -48,6 +49,8 @@ struct PutSettings: Operation {
         }
     }
 
+    /// The fields that have no effect: `until_message` needs `archived` in the same request, and
+    /// can be true only if that is.
     static func unavailableFields(for request: OperationRequest) -> [String] {
         let flag = request.body["until_message"]?.bool
         guard let archives = request.body["archived"]?.bool, let flag else {
@@ -69,6 +72,7 @@ struct PutSettings: Operation {
         }
         guard case .found(.chatList(let account)) = answer else { return answer.endIfApplied }
         var own = account.settings(of: chat)
+        // The chat counts as muted only if it is muted both before and after this call.
         own.mutedUntil = min(own.mutedUntil, change.mutedUntil ?? own.mutedUntil)
         before = own
         return own.returnsAfter(at: time) == nil ? store() : readRow(blocking: account.blocked)

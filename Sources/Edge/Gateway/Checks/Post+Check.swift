@@ -13,7 +13,8 @@ extension Post {
         return action == .edit
     }
 
-    /// The chat and the sender, whose ids in the app the check can ask for.
+    /// The chat and the sender. The check's event can include the app's own (external) ids for
+    /// them.
     var subjects: EventSubjects { EventSubjects(chat: chat, from: sender) }
 
     /// The JSON object that the app's check gets.

@@ -3,7 +3,7 @@ import Settings
 
 extension LogInsAnswer {
     /// Describes the ways to log in that this node offers. `issuers` are the identity providers,
-    /// and `notices` knows whether codes can be sent to users.
+    /// and `notices` knows whether users can get codes to reset a password or confirm an address.
     init(_ settings: GatewaySettings, _ issuers: [IssuerSettings], _ notices: NoticeSender) {
         let providers = issuers.compactMap { issuer in
             issuer.web.map { web in

@@ -2,12 +2,13 @@ public import Base
 public import ClientOperations
 
 /// A message between the gateways of two nodes. Most tell which users have a session on the sender.
+/// A node numbers the changes of that set, and `change` is such a number.
 ///
 /// These messages use the same connection as the streams of entries. So once a node has
 /// acknowledged a user, all that it streams afterwards includes that user's entries.
 public enum ConnectedUsersMessage: Hashable, Sendable {
-    /// All users of the sender, as of its change number `change`. The `suspended` ones have a
-    /// session but no socket. This is the first message on each link.
+    /// All users with a session on the sender, as of `change`. The `suspended` ones have lost their
+    /// socket, and may still resume the session. This is the first message on each link.
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)

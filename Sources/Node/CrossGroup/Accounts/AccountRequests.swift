@@ -72,6 +72,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
     }
 
     private let timeout: Duration
+    /// The membership groups, each with its range of partitions.
     private var shares = AccountShares()
     private var running = HashTable<RequestID, Running>()
     private var lookups = HashTable<RequestID, Lookup>()
@@ -205,12 +206,14 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         }
         guard var open = running.removeValue(forKey: step.call) else { return }
         guard let outcome = outcome(of: open.steps[step.place], from: response) else {
-            // Most failures promise that nothing has changed. So after a step that may have changed
-            // something, the call reports a timeout instead.
+            // Failures other than `timeout` and `undecodable` tell the caller that nothing has
+            // changed. So if a step may have changed something, the call reports a timeout instead.
             var failure = GatewayFailure.timeout
             if case .failed(let reason) = response,
                 reason == .undecodable || !open.call.mayHaveHappened
             {
+                // `groupEnded` tells the caller that this node knows the successors, but it does
+                // not yet.
                 failure = reason == .groupEnded ? .noQuorum : reason
             }
             return end(step.call, with: .failed(failure), for: open.purpose)
@@ -231,8 +234,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         switch response {
         case .membership(let reply): .reply(reply)
         case .found(let answer): .answer(answer)
-        // Try again only if the node's map already has the successors. Otherwise the attempts would
-        // never end.
+        // The group has been split. Let the call try again only if the node's map already has the
+        // successors. Otherwise the attempts would never end.
         case .failed(.groupEnded) where !shares.serves(step.group): .ended
         case .failed, .message, .page, .list, .treeIndex: nil
         }

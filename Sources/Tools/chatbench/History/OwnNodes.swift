@@ -4,7 +4,7 @@ import Configuration
 import HTTPWire
 import SystemIO
 
-/// The nodes of a cluster that this process starts, kills and wipes.
+/// The nodes of a cluster that `chatbench history` itself starts, kills and wipes.
 final class OwnNodes {
     /// Work that the caller does while it waits, such as sending messages. Each call should take a
     /// few milliseconds.
@@ -48,7 +48,8 @@ final class OwnNodes {
 
     // MARK: Processes
 
-    /// Starts a new cluster, and waits until the preferred leaders lead all groups.
+    /// Starts a new cluster, and waits until each group is led by the node that should lead it, its
+    /// preferred leader.
     func startAll() throws(BenchFailure) {
         for node in nodes { try start(node) }
         try awaitSettled()

@@ -15,7 +15,8 @@ struct BucketOptions {
     /// Whether `--config` was given.
     private let namesConfiguration: Bool
 
-    /// The configuration, if the command needs one anyway. It may name a proxy.
+    /// The cluster's configuration file, if the command has already read it. It may name a proxy
+    /// for the requests to the bucket.
     private var configuration: ClusterConfiguration?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {

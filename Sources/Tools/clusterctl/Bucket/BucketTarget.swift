@@ -43,7 +43,8 @@ final class BucketTarget: BackupTarget {
 
     func begin(under lease: BackupLease) { bucket.lease = lease }
 
-    /// Chooses the series that the backup continues. `cut` has the states of its replica groups.
+    /// Chooses the series that the new backup continues. `cut` has read the states of the replica
+    /// groups that the new backup has captured.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure) {
         if let prefix = cut.attachmentPrefix(around: bucket.address.description) {
             throw .bad(
@@ -113,7 +114,7 @@ final class BucketTarget: BackupTarget {
         return [expiry, newSeries].compactMap(\.self)
     }
 
-    /// Adds the facts that only a backup into a bucket has.
+    /// Adds the lines (`facts`) and the JSON members that only a backup into a bucket has.
     func describe(in summary: inout BackupSummary) {
         let (address, sent) = (bucket.address, writer.sent)
         let bytes = sent.map(\.bytes).reduce(0, +)

@@ -28,14 +28,15 @@ extension BucketCheck {
         }
     }
 
-    /// Gives a rebuilt group the bucket of the others, and checks the bucket.
+    /// Turns the bucket on for groups that have lost this setting in the recovery, and checks the
+    /// bucket.
     ///
     /// - Returns: the lines to print; none if the cluster has no bucket.
     private static func afterRecovery(_ endpoints: AdminEndpoints) throws(ControlFailure)
         -> [String]
     {
-        // Look at the status reports first, because nodes also give those in old formats, and while
-        // a group has no leader.
+        // First see in the status reports whether there is a bucket at all. Unlike the calls below,
+        // they also work in old cluster formats, and while a group has no leader.
         let reports = try ClusterReport(endpoints.widened).survey.reports
         guard reports.contains(where: { $0.health?.bucket.isEmpty == false }) else { return [] }
         // Take the address from the groups. A report can be stale, and name a prefix that the

@@ -26,6 +26,7 @@ struct NodeOrder {
 }
 
 extension NodeChangeCommand {
+    /// - Parameter until: what `--wait` waits for; nil if the command has no such option.
     static func describe(_ summary: String, until: String?, _ details: String) -> CommandDescription
     {
         CommandDescription(
@@ -55,9 +56,9 @@ extension NodeChangeCommand {
         return GrowthWait.status(left: left, &console)
     }
 
-    /// The nodes to change. The cluster takes one node at a time, so it could refuse the last node
-    /// after the others have begun to leave. A shortage that the node list shows is therefore
-    /// refused here, before anything changes.
+    /// The nodes to change. Each node needs its own request, so the cluster could refuse the last
+    /// one after the others have begun to leave. If the node list shows that too few nodes would
+    /// remain, this therefore fails before anything changes.
     private func chosenNodes(_ endpoints: AdminEndpoints) throws(ControlFailure) -> [NodeID] {
         if let node = order.choice.single { return [node] }
         let roster =
