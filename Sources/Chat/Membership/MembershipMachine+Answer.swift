@@ -4,8 +4,9 @@ public import MembershipWire
 
 // Answers queries; `MembershipQuery` describes each of them.
 extension MembershipMachine {
-    /// Like `answer`, but a search for users by name also extends `NameIndex`. The index changes no
-    /// result, but lets later searches finish in fewer queries.
+    /// Like `answer`, but a search for users by name also builds more of `NameIndex`, a local index
+    /// of the words in names. The index changes no result, but lets later searches finish in fewer
+    /// queries.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
         if case .success(.privacy(.directoryByWords)) = decoded { extendNameIndex() }

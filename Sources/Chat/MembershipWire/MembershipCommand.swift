@@ -21,6 +21,7 @@ public enum MembershipCommand: Hashable, Sendable {
     /// Records when these users, whose last socket has closed, were last online.
     case seen([LastSeen])
     indirect case app(AppCommand)
+    /// Invalidates all tokens, or repairs the state after a loss of log entries.
     case timeline(TimelineCommand)
     case privacy(PrivacyCommand)
     /// These members have written in a chat or read it, which accepts it if it is a chat request.
@@ -29,8 +30,10 @@ public enum MembershipCommand: Hashable, Sendable {
     /// Among the chats above `after` and up to `through`, it finds the last one with a pending
     /// change by this user. The reply names that chat's latest change.
     case awaitChanges(by: UserID, after: ChatID, through: ChatID)
+    /// The commands that exist because a cluster can have several membership groups.
     indirect case partition(PartitionCommand)
     indirect case keyPackages(KeyPackageCommand)
+    /// Logs in to an account, or changes who can log in.
     indirect case access(AccessCommand)
 }
 
@@ -135,9 +138,10 @@ extension CreateGroup: ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(actor, title, members)
+        // `settings`, `isByKey` and `isSealed` were added later. Each begins with a tag of its own,
+        // and is left out if it is nil or false.
         if let settings { writer.write(tag: Self.settingsTag, settings) }
         writer.writeKeyMark(if: isByKey)
-        // Since `isSealed` was added later, it is written as a tag that is absent for false.
         if isSealed { writer.write(tag: ByteWriter.additionTag) }
         writer.writeFlag(history)
         writer.write(reuses, key)

@@ -9,7 +9,8 @@ public enum MessageReply: Hashable, Sendable {
     /// commands without a result.
     case marked
     case refused(MessageRefusal)
-    /// In the order of the import. The results may stop before its last entry.
+    /// A result for each imported entry, in order. Except in a dry run, the import stops at the
+    /// first entry that is refused, so later entries have no result.
     case imported([ImportResult], head: SequenceNumber)
     /// This many bytes of the attachment are stored.
     case stored(bytesCount: UInt64)
@@ -75,8 +76,9 @@ public enum MessageRefusal: Hashable, Error {
     case silenced(until: WallTime)
     /// Only admins and the owner may add messages.
     case adminsOnly
-    /// The group chat is in slow mode, which limits how often a member may send.
-    /// `ExpiryCommand.releaseFiles` also gets this refusal while it must be retried.
+    /// The group chat is in slow mode, which limits how often a member may send. The unrelated
+    /// `ExpiryCommand.releaseFiles`, which frees attachments, also gets this refusal while it has
+    /// work left and must be sent again.
     case tooSoon(afterMilliseconds: UInt32)
     /// The attachment does not exist, or this user may not see it.
     case attachmentMissing
@@ -87,6 +89,7 @@ public enum MessageRefusal: Hashable, Error {
     case chunkTooLong
     /// The upload has many parts already, and this chunk is small although it is not the last.
     case chunkTooShort
+    /// The thread is full.
     case tooManyReplies
     /// An MLS commit names the wrong epoch. The chat's epoch is its number of commits.
     case wrongEpoch(commitsCount: UInt64)
@@ -137,6 +140,7 @@ extension Posted: ByteCodable {
 
     /// Writes the `MessageReply`, and leaves the sender out of the recipients.
     public func encodeReply(without sender: UserID, into writer: inout ByteWriter) {
+        // The tag, the fixed fields and the number of recipients take 30 bytes.
         writer.write(atMost: 30 + recipients.count * 8) { pen in
             pen.write(MessageReply.postedTag)
             pen.writeLittleEndian(seq.rawValue)

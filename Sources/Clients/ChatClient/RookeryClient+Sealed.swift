@@ -2,8 +2,9 @@
 // reads all these bytes. Key packages, commits, proposals, epochs, welcomes and GroupInfos are
 // those of MLS here.
 //
-// `requireThreadCalls()` checks that the cluster has finished its upgrade to format 4. Older nodes
-// would ignore the fields that this format has added.
+// Some fields came with format 4, and older nodes would ignore them. So a call that uses one first
+// checks that the cluster has finished its upgrade. The check is `requireThreadCalls()`, because
+// the calls for threads came with the same format.
 extension RookeryClient {
     /// Stores key packages with which others can add this device. The cluster keeps the newest 20
     /// of each cipher suite, and gives each out once. With an empty list, the call only asks how
@@ -41,8 +42,9 @@ extension RookeryClient {
             .keys
     }
 
-    /// Sends a message with `sealed` and `inEpoch`, and asks for a new ciphertext whenever an MLS
-    /// commit has come first. The chat gets the message once.
+    /// Sends an encrypted message, which has its ciphertext in `sealed` and its epoch in `inEpoch`.
+    /// Whenever an MLS commit has come first, the call asks `encryptAgain` for a new ciphertext.
+    /// The chat gets the message once.
     ///
     /// - Parameter encryptAgain: gets the number of the chat's commits. It must read them, and may
     ///   send a commit itself. If it returns nil, or a message whose `inEpoch` is below that
@@ -100,7 +102,8 @@ extension RookeryClient {
     ///   - groupInfo: lets a member's device join by itself after this commit.
     ///   - attachments: uploads that the welcomes and the GroupInfo need, such as the ratchet tree.
     /// - Throws: `refused` with `versionConflict` if another commit came first. The report's
-    ///   `version` says how many the chat has. Later messages are still sent.
+    ///   `version` says how many the chat has. The refusal does not stop the messages that are
+    ///   queued behind the commit.
     @discardableResult
     public func commit(
         _ sealed: Bytes, epoch: UInt64, welcomes: [CommitWelcome] = [], groupInfo: Bytes? = nil,

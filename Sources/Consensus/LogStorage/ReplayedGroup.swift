@@ -18,9 +18,10 @@ struct ReplayedGroup {
     /// `LogHistory.damage`.
     private(set) var hole: Int?
     private var isUncertain = false
-    /// Whether another hole has followed, so that `entries` may be outdated.
+    /// Whether a second hole has come while the state was uncertain. Its records may have replaced
+    /// the `entries` that were found between the two holes.
     private var isStale = false
-    /// The state before the hole.
+    /// The state just before the hole; nil unless the state is uncertain.
     private var known: Known?
     /// The last complete log that the group is known to have had: a snapshot, and the entries after
     /// it without a gap.
@@ -200,8 +201,9 @@ struct ReplayedGroup {
         var (ledger, entries) = (ledger, entries)
         let summary = ledger.summary
         if entries.first?.index != summary.baseIndex.next, let snapshot = summary.snapshot {
-            // The oldest entries were removed with their segments. The oldest remaining entry
-            // becomes the log's base, because the term of the base must be known.
+            // The oldest entries were removed with their segments. The log needs a base: the index
+            // and term just before its first entry. So the oldest remaining entry becomes the base
+            // if the snapshot covers it, and otherwise the snapshot does.
             if let oldest = entries.first, oldest.index <= snapshot.index {
                 ledger.compact(through: oldest.index, term: oldest.term)
                 entries.removeFirst()

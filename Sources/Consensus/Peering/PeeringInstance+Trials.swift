@@ -1,10 +1,10 @@
 import Base
 
 /// Tests whether a relayed link (a connection to a peer through a third node) can be direct again.
-/// A port that accepts connections proves little. So the dialer begins a handshake over a separate
-/// connection, called a trial, and stops before it would authenticate itself. The trial succeeds if
-/// the peer answers the hello with a challenge, and a large ping with a pong. The link stays as it
-/// is unless the trial succeeds.
+/// A port that accepts connections proves little. So the node that dials the link begins a
+/// handshake over a separate connection, called a trial, and stops before it would authenticate
+/// itself. The trial succeeds if the peer answers the handshake's first frame (the hello) with a
+/// challenge, and a large ping with a pong. The link stays as it is unless the trial succeeds.
 extension PeeringInstance {
     struct Trial: Sendable {
         /// The link's index in `links`.

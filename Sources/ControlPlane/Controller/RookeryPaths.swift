@@ -59,12 +59,13 @@ public enum RookeryPaths {
         self.group(group).child(named: "shared-runs")
     }
 
-    /// A `StalledMove`; missing unless the target of a move has given up.
+    /// A `StalledMove`; missing unless the node to which a replica is moving has received nothing
+    /// for a long time.
     public static func stalled(_ group: ReplicaGroupID) -> ZnodePath {
         self.group(group).child(named: "stalled")
     }
 
-    /// A `NodeSpace`.
+    /// A `NodeSpace`, which describes the space on the node's disk.
     public static func space(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "space")
     }

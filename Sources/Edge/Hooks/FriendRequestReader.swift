@@ -12,8 +12,8 @@ import PushWire
 /// recipient's devices, whether the request is still open, and the sender's name, and makes an
 /// event for each device. After a failure it starts again, for the devices that have got nothing.
 ///
-/// The requests wait in memory. Look-ups find their users in any group, so the reader goes on when
-/// a group gets another leader or is split.
+/// The friend requests wait in this node's memory. Each look-up is routed to the group that has its
+/// user by then, so the reader goes on when a group gets another leader or is split.
 struct FriendRequestReader: HookReader {
     /// The work on one friend request.
     private struct Job: Sendable {

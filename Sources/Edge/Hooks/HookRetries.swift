@@ -59,7 +59,8 @@ package struct HookRetries: Sendable {
     }
 
     /// The key of a hold. A device's notifications of one topic, such as one chat, share a hold.
-    /// Such holds may fill half of the table. Beyond that, a failure holds back its whole device.
+    /// Once there are half of `holdsMaximum` holds, a failure in a further topic holds back its
+    /// whole device.
     private enum Subject: Hashable, Sendable {
         /// A lane whose events must stay in order: a chat's entries, or the reports.
         case ordered(HookEvent.Lane)

@@ -11,6 +11,9 @@ import MessageWire
 /// The reader also makes *silent events*, which show nothing. They correct the badge and remove
 /// notifications after the user has read on another device. The badge shows the user's *total*: the
 /// unread count over all chats.
+///
+/// The reader handles members in *batches*. A batch makes its events in several queries, one of
+/// which asks for the totals.
 struct NotificationReader: HookReader {
     private struct RunningBatch: Sendable {
         var batch: NotificationBatch
@@ -20,7 +23,7 @@ struct NotificationReader: HookReader {
 
     /// The least time between two searches for chats with new entries.
     private static let interval: Duration = .milliseconds(100)
-    /// After totals were late, batches do not ask for any for this time.
+    /// After a batch's totals have missed their deadline, batches ask for no totals for this time.
     static let totalsPause: Duration = .seconds(2)
     private static let batchesMaximum = 8
     /// With more chats or members in memory than these, the reader looks for no further chats.
@@ -61,6 +64,7 @@ struct NotificationReader: HookReader {
             case .deleted(let chat, let seq, let members):
                 for user in members { reads.recordLeave(of: user, from: chat, seq: seq, at: now) }
             case .marked(let mark, let left, _):
+                // `left` counts what the member has still not read.
                 if mark.read != nil || mark.threadRead != nil, left.total == 0 {
                     chats.recordAllRead(by: mark.user, in: mark.chat)
                 } else if let read = mark.read, left.replies == 0, !left.hasMore {
@@ -74,6 +78,7 @@ struct NotificationReader: HookReader {
                     reads.record(mark, left: member.left, isThread: true, at: now)
                 }
             case .retracted(let positions, let author):
+                // A deletion, an edit or an erasure may have lowered these members' unread counts.
                 for position in positions {
                     reads.recordRetraction(for: position, author: author, at: now)
                 }
@@ -99,6 +104,7 @@ struct NotificationReader: HookReader {
         chats.advance(to: time, present: present)
         while hasRoom, batches.count < Self.batchesMaximum {
             let limit = PushRecipient.usersMaximum
+            // Silent events get at most a quarter of the batch while notifications are waiting.
             var members = reads.updates.takeDue(
                 at: time, limit: chats.hasMembersInLine ? limit / 4 : limit)
             members += chats.takeMembers(limit: limit - members.count, at: time)
@@ -220,8 +226,8 @@ struct NotificationReader: HookReader {
         // Nodes may defer a query, to send it together with other traffic. Do not allow that for a
         // full batch: more members wait behind it, and only a few batches run.
         let isFull = running.batch.members.count >= PushRecipient.usersMaximum
-        // Do not defer look-ups of accounts either. With those waits too, a later silent event
-        // could overtake this batch.
+        // Do not defer look-ups of accounts either. That would delay the batch so much that a later
+        // silent event could overtake it.
         let isLookUp = if case .lookUp = request { true } else { false }
         output.ask(request, for: .batch(lastQuestion), isDeferrable: !isFull && !isLookUp)
     }

@@ -55,6 +55,8 @@ struct ReportReader: HookReader {
             eventsCount = found.count
             output.events += found.map(HookEvent.init)
         } else if answer != .membership(.recorded) {
+            // There is no report, or a request has failed. `.recorded` means that the position has
+            // moved, and then the next look-up follows at once.
             pausedUntil = max(pausedUntil, now.monotonic + Self.interval)
         }
     }

@@ -42,6 +42,7 @@ public struct PushNotice: Hashable, Sendable {
 
     public enum Content: Hashable, Sendable {
         case message(Message)
+        /// Another user has added the recipient to a group chat, or has sent a friend request.
         case invitation(Invitation)
         /// A silent notice, which shows nothing: the user has read the chat up to `through`. It is
         /// never sent by Web Push, since browsers end a subscription whose pushes show nothing.

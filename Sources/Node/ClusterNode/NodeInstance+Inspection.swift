@@ -19,7 +19,7 @@ extension NodeInstance {
     public var durableFrame: UInt64 { storage.durableFrame }
     /// The last frame of the peer's log that this node has heard of.
     public func heardFrame(of node: NodeID) -> UInt64? { rollback.remembered(of: node)?.mark.frame }
-    /// Whether the node may vote and acknowledge.
+    /// Whether the node may vote and acknowledge log entries in Raft.
     public var takesPart: Bool { isReady }
 
     /// The map by which this node routes requests about chats.
@@ -55,12 +55,13 @@ extension NodeInstance {
         tables.checkInvariants(against: replicas.tree)
     }
 
-    /// Shows each replica's Raft, in order of groups.
+    /// Calls `body` with the Raft state of each replica, in order of groups.
     public func forEachReplica(_ body: (RaftInstance) -> Void) {
         for group in replicas.groups { replicas.readRaft(of: group, body) }
     }
 
-    /// Shows this node's replica of the coordination tree, if there is one, with its Raft.
+    /// Calls `body` with the Raft state and the state machine of the coordination group, if this
+    /// node has a replica of it.
     public func withCoordination(_ body: (RaftInstance, CoordinationMachine) -> Void) {
         replicas.readCoordination { body($0.raft, $0.machine) }
     }
@@ -110,15 +111,18 @@ extension NodeInstance {
         replicas.withMachine(of: group) { $0.bucket } ?? nil
     }
 
-    /// The attachment parts that are only in the bucket. Slow, like `partsPendingDeletion`.
+    /// The attachment parts that are only in the bucket. Slow.
     public func coldParts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.coldParts } ?? []
     }
 
+    /// The parts of deleted attachments that the leader still has to delete from the bucket. Slow.
     public func partsPendingDeletion(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.partsPendingDeletion } ?? []
     }
 
+    /// What the replica's state says about the part's object in the bucket, such as that it must
+    /// exist.
     public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {
         replicas.withMachine(of: group) { $0.standing(of: part) }
     }

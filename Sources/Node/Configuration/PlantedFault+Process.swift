@@ -14,8 +14,8 @@ extension PlantedFault {
     /// What the line of `--version` ends with in this build.
     public static var versionSuffix: String { isAvailable ? versionMark : "" }
 
-    /// Plants the fault that `ROOKERY_PLANT` names, and ends the process if it names none. A build
-    /// that cannot plant faults does not read the variable.
+    /// Plants the fault that `ROOKERY_PLANT` names, if that variable is set. An unknown name ends
+    /// the process. A build that cannot plant faults does not read the variable.
     public static func plantFromEnvironment() {
         #if PLANTED_FAULTS
             guard let name = getenv("ROOKERY_PLANT").map({ String(cString: $0) }) else { return }

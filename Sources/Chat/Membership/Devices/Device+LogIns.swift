@@ -4,8 +4,9 @@ internal import MembershipWire
 // How the log-ins of a device begin, are refreshed and end.
 //
 // Tokens name their log-in by a number, its generation. Since format 4 each log-in has its own
-// generation, and is in the device's `LogInList`. Earlier log-ins share `generation`, and only the
-// `chain` of their refresh tokens tells them apart.
+// generation, and is in the device's `LogInList`. Earlier log-ins share the device's `generation`,
+// and only `chain`, the id of their series of refresh tokens, tells them apart. Within a log-in,
+// each refresh token has the next `serial` number.
 //
 // Commands from before format 4 have no `LogInTerms` (the client's address and the age limit). On a
 // device without a `LogInList`, they follow the old rules, because nodes of earlier releases apply
@@ -27,7 +28,8 @@ extension Device {
             return .opened(generation: generation, serial: 0, hasEvicted: false)
         }
         var list = isNew ? LogInList(from: 0, hasShared: false) : listedLogIns
-        // Generations keep up with the clock, so that none is given again after a recovery.
+        // A recovery can lose log-ins whose tokens still exist. So that their generations are not
+        // given again, the next generation is at least the present time in seconds since 2020.
         if !isNew { list.catchUp(with: now) }
         var logIn = LogIn(generation: list.next, began: now)
         logIn.authenticated = min(now, terms?.authenticated ?? now)

@@ -83,8 +83,9 @@ extension MembershipQuery {
         }
     }
 
-    /// The user whose chats the call must first read and add to this query; nil if it need not.
-    /// That is necessary if the viewer may find only users who share a chat with them.
+    /// The viewer is the user who looks other users up. If the viewer may find only those who share
+    /// a chat with them, the caller must first read the viewer's chats, and add them by
+    /// `with(viewersChats:)`. This is the viewer in that case, and otherwise nil.
     public var viewerWithoutChats: UserID? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),

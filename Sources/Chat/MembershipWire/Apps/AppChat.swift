@@ -25,7 +25,8 @@ public struct AppChat: Hashable, Sendable {
         self.time = time
     }
 
-    /// The equivalent command without the app's fields. The same rules apply to both.
+    /// The command that creates the same chat without `external`, `time` and `data`. The same rules
+    /// apply to both commands.
     public var plain: MembershipCommand {
         switch members {
         case .direct(let actor, let other): .createDirect(actor: actor, other: other)
@@ -47,7 +48,8 @@ public struct AppChat: Hashable, Sendable {
         data.flatMap(AppData.empty.merging).flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// This creation as a command of the oldest format that can express it.
+    /// The command that creates this chat. It is one of the older cases `createDirect` and
+    /// `createGroup` if they can express it, so that an older cluster format suffices.
     public var command: AppCommand {
         guard let external, data == nil, !replacesEmptyGroup else { return .createChat(self) }
         return switch members {

@@ -4,7 +4,8 @@ public import ChatTypes
 /// A command for the accounts and keys of apps, or for moderation.
 public enum AppCommand: Hashable, Sendable {
     /// Logs in with an assertion that the node has verified: a signed token in which the app's
-    /// server names a user. It creates the account or updates its profile, and opens a device.
+    /// server names a user. It creates the account or updates its profile, and logs in on the given
+    /// device or on a new one.
     case logIn(AppUser, DeviceID?)
     /// Creates an account. If one has this external id (the app's own id for the user), it is
     /// returned unchanged. `name` and the password's `hash` are both empty for an account without a
@@ -25,7 +26,7 @@ public enum AppCommand: Hashable, Sendable {
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
     case createChat(AppChat)
-    /// Merges these fields into the user's `data`.
+    /// Merges these fields into the app's own JSON fields for the user.
     case editData(UserID, AppData)
     /// Marks a report as dealt with. The reply is `reported`, and `isNew` says whether the report
     /// was open.
@@ -47,7 +48,8 @@ public enum AppCommand: Hashable, Sendable {
 
 /// The replies to an `AppCommand` that no other command has.
 public enum AppReply: Hashable, Sendable {
-    /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
+    /// `generation` is the number by which tokens name the log-in. If another device or log-in had
+    /// to make room, `revokedAt` is the log index at which its tokens were revoked.
     case loggedIn(UserID, DeviceID, generation: UInt32, revokedAt: LogIndex?)
     case user(UserID, isNew: Bool)
     case key(ServerKey)

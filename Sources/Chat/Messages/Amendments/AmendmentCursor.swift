@@ -9,8 +9,9 @@ internal import MessageWire
 /// An amendment is an edit, a deletion, a reaction or a pin, and a chat numbers them from 1. Each
 /// node of the tree has the number of the last amendment below it. A leaf, at level 0, is the
 /// summary of one message's amendments. The newest nodes are in the chat's `EntryLog`s in memory,
-/// and the others in history files. `load` reads from the history files. For an entry that cannot
-/// be read, its `FlushedPlace` is thrown.
+/// and the others in history files, where they form the chat's *index* of amendments. `load` reads
+/// from the history files. If something cannot be read, the methods throw where it is stored
+/// (`FlushedPlace`).
 struct AmendmentCursor {
     let history: ChatHistory
     /// Finds the amendments from before format 3, which are a list of records and not in the tree.
@@ -171,6 +172,8 @@ extension ChatHistory {
             ? newest : older.first { $0.base.amendments.count < number }
     }
 
+    /// Where history files keep the nodes that this amendment has written. They store the index
+    /// like a chat of its own, with the amendment's number as `seq`.
     func place(ofAmendment number: UInt64) -> FlushedPlace {
         FlushedPlace(
             chat: chat.amendmentIndex, seq: SequenceNumber(number),

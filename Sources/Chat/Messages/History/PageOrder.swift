@@ -1,8 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// Steps from one entry of a page to the next, past those that the page leaves out. `load` reads
-/// from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
+/// Steps through the entries for a page, which is the answer to one read of a chat's history, and
+/// skips those that the page leaves out. `load` reads from the history files. If an entry cannot be
+/// read, the methods throw where it is stored (`FlushedPlace`).
 struct PageOrder {
     /// The positions (`seq`) that the page may have.
     let range: ClosedRange<UInt64>

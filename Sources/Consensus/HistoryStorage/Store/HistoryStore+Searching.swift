@@ -5,14 +5,14 @@ import LogStorage
 /// own data directory for it, because an operator may have put a copy from a backup there. The node
 /// reports each copy that it refuses. This has nothing to do with users' searches for messages.
 ///
-///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
+///     list the directory ──▶ wait for removals ──▶ check and adopt each file ──▶ pause ──▶ again
 extension HistoryStore {
     struct Searching: Sendable {
         let group: ReplicaGroupID
         /// The files to check. The last element comes next.
         var runs: [Run] = []
         var parts: [AttachmentPart] = []
-        /// The scanner as it was before the step that a worker is doing.
+        /// A worker checks a history file in steps. This is its scanner before the present step.
         var scanner: RunScanner?
         /// Whether that step failed in an earlier check. If it passes now, the file was replaced,
         /// and is checked from its beginning.
@@ -20,7 +20,7 @@ extension HistoryStore {
         /// The scanners of failed checks, just before the step that failed. The next check repeats
         /// only that step, so a damaged file is not read in full every 5 s.
         var failed: [RunScanner] = []
-        /// Each refusal is reported once.
+        /// The files whose refusal was reported, so that each is reported only once.
         var refused: [FileName] = []
     }
 
@@ -76,8 +76,9 @@ extension HistoryStore {
         checkNext(job, searching, at: now)
     }
 
-    /// Reports the files that have missing flushes, but do not belong to the group's history. Those
-    /// that another group lists were not meant for this one.
+    /// Reports the files that contain flushes which the replica lacks, but do not belong to the
+    /// group's history. It skips the files of other groups on this node, which were not meant for
+    /// this one.
     private mutating func refuseOthers(
         among names: [RunName], than history: KnownHistory, _ searching: inout Searching
     ) {

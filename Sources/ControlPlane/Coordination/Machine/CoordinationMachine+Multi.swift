@@ -86,7 +86,8 @@ extension CoordinationMachine {
 
     /// Adds an ephemeral znode to its session again when its deletion is undone.
     private mutating func restoreEphemeral(_ slot: UInt32, of session: CoordinationSessionID) {
-        // A session that has ended keeps its remaining znodes in descending order of path.
+        // A session that has ended is `closing` until its ephemeral znodes are deleted. It keeps
+        // the remaining ones in descending order of path.
         guard let remaining = sessions[session]?.closing?.remaining else {
             sessions.update(session) { $0.ephemerals.insert(slot) }
             return

@@ -1,8 +1,8 @@
 internal import Base
 internal import ZooKeeperWire
 
-/// All sessions, split into 64 buckets, so that the first change after a snapshot copies only
-/// one of them.
+/// All ZooKeeper sessions. A snapshot shares their memory until they change (copy-on-write). They
+/// are split into 64 buckets, so that the first change after a snapshot copies only one bucket.
 struct SessionTable: Sendable {
     private struct Key: RawRepresentable, Sendable {
         let rawValue: UInt64

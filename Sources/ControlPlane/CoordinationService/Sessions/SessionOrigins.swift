@@ -1,9 +1,10 @@
 import Base
 import ZooKeeperWire
 
-/// Counts the sessions that each host has opened on this node, until they end.
+/// Counts the ZooKeeper sessions that each client host has opened on this node, until they end.
 ///
-/// A session counts from its proposal on: its connection may close before the log opens it.
+/// A session counts as soon as the command that opens it is proposed to Raft, because its
+/// connection may close before that command is applied.
 struct SessionOrigins: Sendable {
     private var proposed: [ConnectionID: (host: Bytes, deadline: Instant)] = [:]
     private var opened: [CoordinationSessionID: Bytes] = [:]

@@ -49,7 +49,8 @@ struct CreateAttachment: Operation {
 
     func start() -> Step { .makeSecret }
 
-    /// Makes the attachment's id from the random bits that `.makeSecret` has asked for.
+    /// Makes the attachment's id from the random bits that `.makeSecret` has asked for. They come
+    /// as an `InviteSecret`, although no invite is involved.
     mutating func next(_ secret: InviteSecret) -> Step? {
         id = AttachmentID(from: secret.low, for: upload.owner)
         let command = AttachmentCommand.create(id, upload, quotaBytes: quotaBytes)

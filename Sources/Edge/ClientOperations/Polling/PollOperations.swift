@@ -87,6 +87,8 @@ struct EndPolling: Operation {
 }
 
 extension OperationRequest {
+    /// The access token of an HTTP request. Throws for a call that came as a `call` frame in a
+    /// session, which has no token.
     fileprivate func pollingToken() throws(ErrorReport) -> AccessToken {
         guard let token else {
             throw ErrorReport(.notAllowed, "long polling cannot be used within a session")

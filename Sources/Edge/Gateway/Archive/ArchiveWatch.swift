@@ -6,7 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Decides when the archived chats of this node's users need an `ArchiveReview`.
+/// Decides when the archived chats of this node's users need a *review* (`ArchiveReview`), which
+/// finds those that new activity has brought back, and stores that in the user's account.
 ///
 /// A user can archive a chat until its next message. The membership group stores the archiving, but
 /// only the message group sees the message, so somebody must compare the two before open sessions
@@ -14,8 +15,9 @@ import MessageWire
 /// one may have brought a chat back. A needless review changes nothing.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
-        /// For each chat that is archived until a message, the end of its muting. Nil until a chat
-        /// list or a review has read the account.
+        /// For each chat that is archived until a message, the time until which the user has muted
+        /// it. No message brings the chat back before then. Nil until the user's settings are
+        /// known, from a request for the chat list or from a review.
         var archived: SortedMap<ChatID, WallTime>?
         /// The chats for the next review.
         var changed = SortedMap<ChatID, Bool>()
@@ -95,7 +97,7 @@ struct ArchiveWatch: Sendable {
             guard let time = own.archivedAt?.time else { continue }
             archived[chat] = own.mutedUntil
             // A muting may have ended while the user was away. That can bring the chat back without
-            // changing its row in the chat list, so `sync` would not show it.
+            // changing its row in the chat list, and a client's `sync` fetches only changed rows.
             if isFirst, own.mutedUntil > time, own.mutedUntil <= now.wall {
                 review(chat, of: user, at: now.monotonic + Self.delay)
             }

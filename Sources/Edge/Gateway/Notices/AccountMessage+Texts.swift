@@ -1,8 +1,8 @@
 import Base
 import ChatTypes
 
-/// The two forms in which a user gets a code or a security notice: an event for the operator's
-/// webhook (a hook), and a mail.
+/// The two forms in which a user gets a security notice, or a code that resets a password or
+/// confirms an e-mail address: an event for the operator's webhook (a hook), and a mail.
 extension AccountMessage {
     /// The event for a hook, as the manual's `hooks.md` describes it.
     ///

@@ -48,8 +48,8 @@ struct DeleteChat: AdminOperation {
             return isNew ? [.audit, .result(.applied)] : [.result(.unchanged)]
         case .membership(.refused(.notFound)):
             guard let version else { return [nothingToDo] }
-            // The membership group has lost the chat, but its message group still has it. So the
-            // deletion goes there directly.
+            // The membership group has lost the chat in a recovery, but the chat's message group
+            // still has it. So the deletion goes there directly.
             return [.ask(.deleteLostChat(chat, after: version, by: Self.actor))]
         case .message(.changed): return [.audit, .result(.applied)]
         default: return nil

@@ -63,8 +63,8 @@ extension NodeInstance {
         submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
     }
 
-    /// Takes the response to the read barrier: the log index that this node has to apply before it
-    /// answers, or a failure.
+    /// Takes the leader's response to `readTree`: a failure, or the read index, up to which this
+    /// node has to apply the log before it answers.
     mutating func treeReadBarrierEnded(
         _ subject: TreeSubject, for connection: ConnectionID,
         _ response: ClusterResponse, at moment: Moment

@@ -50,6 +50,7 @@ extension NodeInstance {
 
     private func readDisk(into readings: inout NodeReadings, at now: Instant) {
         if let space = storage.space {
+            // `.low` selects the higher limit, which a low disk must reach to be ample again.
             let isShort: Bool = space.lacksBytes(
                 segmentBytes: plan.settings.log.segmentBytes, after: .low)
             readings.space = (space.freeBytes, space.usedBytes, space.usableBytes, isShort)

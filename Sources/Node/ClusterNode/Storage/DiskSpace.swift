@@ -27,12 +27,13 @@ public struct DiskSpace: Hashable, Sendable {
     /// Whether the disk is low, so that an operator should make room. The limit is a twentieth of
     /// the disk, but at most 1 GiB and at least four segments of the log.
     ///
-    /// - Parameter level: the level so far.
+    /// - Parameter level: the disk's level before this measurement.
     func lacksBytes(segmentBytes: Int, after level: SpaceLevel) -> Bool {
         Self.isBelow(freeBytes, lowBytes(segmentBytes), after: level)
     }
 
-    /// The bytes that new replicas can take without making the disk low, or keeping it so.
+    /// The bytes that new replicas can take. They must leave a quarter more than the limit free,
+    /// which is what a low disk needs to count as ample again.
     func roomBytes(segmentBytes: Int) -> Int {
         max(0, usableBytes - lowBytes(segmentBytes) / 4 * 5)
     }

@@ -5,8 +5,8 @@ import Settings
 
 /// Makes sure that no node accepts a token once the call that revoked it is answered.
 ///
-/// Every node gets the revocations in the stream of each membership group, and acknowledges them to
-/// that group's leader. The leader answers the call when all registered nodes have done so:
+/// The leader of each membership group streams the group's new revocations to every node, and the
+/// nodes acknowledge them. The leader answers the call when all registered nodes have done so:
 ///
 ///     committed ──read who is registered──▶ waiting ──all of them acknowledged──▶ answered
 ///
@@ -16,22 +16,25 @@ import Settings
 ///   leader waits for the node.
 /// - A node that is cut off rejects clients before its registration ends, so nobody waits for it
 ///   for longer than its ZooKeeper session lasts.
-/// - A node acknowledges to a successor only after the parent's stream has ended there.
+/// - After a split, a node acknowledges to a successor only when it has received the parent's
+///   stream to its end.
 public struct RevocationGuard: Sendable {
     public enum Directive: Sendable {
         /// Ask the group for the revocations after this index, and report to `read`.
         case read(ReplicaGroupID, after: LogIndex)
         /// Make the gateway refuse these tokens.
         case revoke([Revocation])
-        /// The revocations of these partitions are complete, after a recovery or after all tokens
-        /// were voided. Only tokens that were signed for this token epoch are valid now.
+        /// The node has all revocations of these partitions, and only tokens of this token epoch
+        /// are valid for them. The token epoch is a number that each token's signature covers, so
+        /// an operator *voids* all tokens by changing it. The directive comes when the epoch has
+        /// changed, and after a recovery.
         case confirm(TokenEpoch, PartitionRange)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
-        /// Tell the group's leader that this node has the revocations up to this index. A periodic
-        /// acknowledgement covers no new revocation.
+        /// Tell the group's leader that this node has the revocations up to this index.
+        /// `isPeriodic` means that no revocation is new, so the message may be delayed.
         case acknowledge(LogIndex, ReplicaGroupID, isPeriodic: Bool)
-        /// Find the log index of the coordination tree to read, and report to `mustApply`.
+        /// Ask the coordination group's leader for a read index, and report it to `mustApply`.
         case askTreeIndex(Requester)
         case reply(RequestResult, to: Requester, in: ReplicaGroupID)
     }
@@ -43,8 +46,8 @@ public struct RevocationGuard: Sendable {
         let index: LogIndex
         let result: RequestResult
         var deadline: Instant
-        /// The tree must be applied up to here to say who is registered; nil as long as the
-        /// leader has not named it.
+        /// The read index of the coordination group: this node knows who is registered once it has
+        /// applied the tree up to here. Nil until `mustApply` sets it.
         var treeIndex: LogIndex?
     }
 
@@ -142,13 +145,13 @@ public struct RevocationGuard: Sendable {
     /// The group was recovered, so the log indexes that this node knows of it are no longer valid.
     /// Call this as soon as the tables say so, because a read can end before the new stream begins.
     public mutating func groupRecovered(_ group: ReplicaGroupID) {
-        // An acknowledgement may have arrived after this node's leadership had ended.
+        // `leadershipEnded` clears these too, but an acknowledgement may have arrived after it.
         acknowledged[group] = nil
         update(group) { list, _ in list.groupRecovered() }
     }
 
-    /// All of the group's tokens were voided, and the next read brings the new token epoch. A node
-    /// that serves acknowledges nothing before that read.
+    /// All of the group's tokens were voided, so the list must be read again for the new token
+    /// epoch. If this node serves the group's users, it acknowledges nothing before that read.
     public mutating func tokensVoided(in group: ReplicaGroupID) {
         update(group) { list, _ in list.tokensVoided() }
     }

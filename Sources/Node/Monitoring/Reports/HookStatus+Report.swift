@@ -10,10 +10,10 @@ import NodeReplicas
 import Settings
 
 extension HookStatus {
-    /// The status of a webhook, for operators. Events, notices about accounts and checks of
-    /// messages reach a hook on separate paths. The hook counts as failing if the last request on
-    /// any of these paths has failed. It is *parked* if all requests for its events have failed for
-    /// a long time.
+    /// The status of a webhook, for operators. A hook gets three kinds of request from separate
+    /// senders: the events that `queue` describes, codes and security notices for accounts, and
+    /// checks of messages. The hook counts as failing if the last request of any kind has failed.
+    /// It is *parked* if all requests for its events have failed for a long time.
     init(_ queue: HookState, _ readings: NodeReadings) {
         self.init(name: queue.hook.name, events: queue.hook.events)
         waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: readings.replicas))

@@ -1,7 +1,7 @@
 public import Base
 
 /// Whether the disk is fast enough for the node's thread to write and sync the log itself.
-/// Such a write is called inline.
+/// Such a write is called inline. A batch is what one write and sync of the log covers.
 ///
 /// One slow batch gives the log a thread of its own, until enough batches in a row were fast. The
 /// log also gets its thread if most batches take longer than `usualBatchMaximum`, as on network
@@ -17,7 +17,7 @@ public struct InlineSyncPolicy: Sendable {
     /// `usualBatchMaximum`.
     private var longBatches: UInt16 = 0
     private var batchesSinceInline = 0
-    /// How long all batches took.
+    /// How long each batch took, inline or not.
     private(set) var times = Histogram()
 
     /// A batch that takes longer is slow. Most take 0.1 ms.
@@ -25,7 +25,8 @@ public struct InlineSyncPolicy: Sendable {
     public static let fastBatchesRequired = 64
     /// With a longer median, waiting for the disk costs more than passing batches to a thread.
     public static let usualBatchMaximum: Duration = .microseconds(600)
-    /// On such a disk, this many batches go to the log's thread between two inline ones.
+    /// While the median is above `usualBatchMaximum`, this many batches go to the log's thread
+    /// between two inline ones.
     public static let batchesBetweenProbes = 32
 
     public init() {}

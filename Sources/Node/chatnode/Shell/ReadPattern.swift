@@ -2,7 +2,7 @@
 /// wait.
 ///
 /// A kilobyte can hold fifty requests or a hundredth of one. So reads begin small, and grow only
-/// while they are cheap.
+/// while they are cheap. A read is *full* if it gets `nextBytes`, and otherwise *short*.
 public struct ReadPattern {
     private static let bytesMinimum = 1 << 10
     private static let bytesMaximum = 64 << 10
@@ -19,8 +19,8 @@ public struct ReadPattern {
 
     /// The most bytes that the next read may take.
     public private(set) var nextBytes = Self.bytesMinimum
-    /// Whether the last read was short: it got less than `nextBytes`. It is false before the first
-    /// read, so that a client gains nothing by connecting again.
+    /// Whether the last read was short. It is false before the first read, so that a client gains
+    /// nothing by connecting again.
     public private(set) var isQuiet = false
     /// The time spent on the current series of reads: some full ones, and the short one that ends
     /// them. Zero for a single short read.

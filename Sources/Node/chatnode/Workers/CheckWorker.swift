@@ -6,7 +6,7 @@ import Settings
 import SystemIO
 
 /// The thread for the app's check: it shows messages to the app's server (a hook) before they are
-/// published, with hundreds of requests at a time.
+/// stored, with hundreds of requests at a time.
 ///
 /// A sender waits for each answer. So unlike `HookWorker` it keeps its connections open, and starts
 /// no thread for a request.
@@ -19,7 +19,8 @@ final class CheckWorker: ThreadBody {
     private let timeout: Duration
     /// The secret that signs the requests.
     private let key: Bytes
-    /// The second key, while `key` is being replaced.
+    /// The secret that will replace `key`. Requests are signed with both, so that the app's server
+    /// can switch at any time.
     private let nextKey: Bytes?
     private let curl: Curl
     private let proxy: HTTPProxy?

@@ -6,8 +6,8 @@ import Base
 /// if it is missing or empty. `tally` counts what is left out, for the report.
 struct DiscordReader {
     /// The kinds of messages that people or bots wrote, as opposed to Discord's own notices, such
-    /// as for a join. The exporter writes a number for a kind that it has no name for. 20 and 23
-    /// are commands.
+    /// as for a join. The exporter writes a number for a kind that it has no name for. 0 is
+    /// `Default`, 19 is `Reply`, and 20 and 23 are commands.
     private static let messageKinds: Set<String> = [
         "Default", "Reply", "ChatInputCommand", "ContextMenuCommand", "0", "19", "20", "23",
     ]
@@ -52,6 +52,8 @@ struct DiscordReader {
                 countsAuthorsAsMembers: true, authors: thread.authors)
             let place = history.add(channel)
             history.chats[place].time = min(time, history.chats[place].time ?? time)
+            // Threads do not nest. If the channel is a thread too, or is this very thread, the
+            // thread becomes a chat of its own.
             if history.chats[place].parent != nil || parent.external == thread.external {
                 thread.parent = nil
             }

@@ -31,6 +31,7 @@ struct WhatsAppNotices {
         NAMES ha creato questo gruppo|NAMES heeft de groep *gemaakt|NAMES heeft deze groep *gemaakt
         """)
     private static let conjunctions: Set<Substring> = ["and", "und", "y", "et", "e", "en"]
+    /// The most words that one name in a notice may have.
     private static let nameWordsMaximum = 24
 
     /// Whether each writer is in the chat, by the `key` of the name.
@@ -57,7 +58,8 @@ struct WhatsAppNotices {
 
     /// Updates the members from a notice.
     ///
-    /// - Parameter name: what an iPhone puts before a notice: its subject, or the group's title.
+    /// - Parameter name: what an iPhone's export has in the place of a notice's author: the person
+    ///   whom the notice is about, or the group's title.
     mutating func follow(_ text: String, under name: String?) {
         let notice = text.withPlainSpaces
         let subject = notice.hasPrefix("You created ") ? name.map(Self.key) : nil

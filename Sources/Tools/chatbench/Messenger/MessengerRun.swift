@@ -71,6 +71,7 @@ struct MessengerRun: ~Copyable {
             try builder.addAbsentUsers(chatsEach: PhoneDay.absentChatsPerUser, to: &population)
         }
         var load = try LoadRun.prepare(cluster, shape, population, seed: seed)
+        // An array, unlike nil, makes the load keep received frames, to which the users react.
         load.arrivals = []
         load.asksForSummaries = settings.receipts == .summary
         for connection in load.connections {
@@ -132,6 +133,7 @@ struct MessengerRun: ~Copyable {
         if let used = servers.threadTimes(since: before) {
             figures["message_cpu_us"] = used.microseconds / messages
             figures["delivery_cpu_us"] = used.microseconds / deliveries
+            // Seconds for 100,000 deliveries.
             figures["srv_cpu_s_100k"] = used.microseconds / deliveries / 10
             figures["first_thread_pct"] = used.firstThreadPercent
         }

@@ -18,7 +18,8 @@ public struct SendOrder: Sendable {
 
     public mutating func sent(_ number: UInt64) {
         sendsCount += 1
-        // A message that is made while its connection is closed has no attempt yet.
+        // Earlier numbers can be missing: a message is not sent while its connection is closed.
+        // Such a message gets its real place when it is sent.
         while attempts.count < number { attempts.append(Attempt(place: sendsCount)) }
         attempts[Int(number) - 1].place = sendsCount
     }

@@ -19,13 +19,14 @@ protocol BackupTarget {
     /// The word for the target in messages: "folder" or "bucket".
     var noun: String { get }
 
-    /// Called when the groups have been captured.
+    /// Called when the groups have been captured. `lease` is the backup's right to change a bucket.
+    /// It lasts while the nodes confirm that no newer backup has begun.
     func begin(under lease: BackupLease)
-    /// Called when all states have been read into `cut`. A bucket can have several series, which
-    /// are folders of backups that continue each other. It now selects the series that these states
-    /// continue.
+    /// Called when `cut` has checked the states of all groups. A bucket can have several series,
+    /// which are folders of backups that continue each other. The target now selects the series
+    /// that these states continue.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure)
-    /// Lets files that are on their way make progress.
+    /// Continues the uploads to a bucket that are under way.
     func advance() throws(ControlFailure)
     /// Removes the states and unfinished files of captures that did not become a backup.
     func removeLeftovers() throws(ControlFailure)

@@ -87,12 +87,14 @@ struct RestoreCommand: Command {
         try expectEmpty(folders, source)
         if !onlyChecks { try expectAccepted(backup.manifest.losses, &console) }
         let (cut, manifest) = try read(backup, for: configuration, &console)
+        // The losses now include the files that `read` has found damaged.
         try expectAccepted(manifest.losses, &console)
         var summary = BackupSummary(manifest: manifest, differences: GroupDifferences(cut))
         if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
             defer { withExtendedLifetime(locks) {} }
             for folder in folders.values { locks.append(try FolderLock.take(folder)) }
+            // Another process may have written into a folder before it was locked.
             try expectEmpty(folders, source)
             do throws(ControlFailure) {
                 try source.access {
@@ -124,9 +126,9 @@ struct RestoreCommand: Command {
         throw .bad("add --accept-loss to go on with the rest of the backup")
     }
 
-    /// Checks every byte of the backup, and fills the prefix of `--files`. Afterwards the backup's
-    /// folder has the files for the nodes' disks. The attachment parts for the new bucket only pass
-    /// through memory, since they may be too large for any disk.
+    /// Checks every byte of the backup, and copies its cold attachment parts to the bucket of
+    /// `--files`, if given. Those parts only pass through memory, since together they may be too
+    /// large for any disk. Afterwards the backup's folder has the files for the nodes' disks.
     ///
     /// - Returns: the decoded states of the replica groups (the cut), and a manifest that counts
     ///   the damaged files as lost.

@@ -20,9 +20,9 @@ struct ChatDestination {
 /// Finds the stored chat that a chat of the export continues.
 ///
 /// WhatsApp has no ids for chats, so a digest of the first line is used. But that line changes with
-/// the group's name, and two chats share it if they begin with a broadcast. So the chats' messages
-/// are compared. A wrong guess would show a chat to strangers or store it twice, so an uncertain
-/// match is an error.
+/// the group's name, and two chats share it if they begin with a message that was sent to both. So
+/// the chats' messages are compared. A wrong guess would show a chat to the wrong people or store
+/// it twice, so an uncertain match is an error.
 struct ChatSearch {
     /// The option `--chat`.
     enum Choice: Equatable {
@@ -131,8 +131,8 @@ struct ChatSearch {
             var known = storedChats[id]
             if known == nil { known = try cluster.open(id, for: users.values.sorted()) }
             guard var stored = known else { continue }
-            // Read only the first page of a chat that no import has begun. Imported WhatsApp
-            // messages have times in whole seconds.
+            // Read beyond the first page only if the chat is in `named`, or may come from WhatsApp:
+            // it has an imported message whose time is in whole seconds, as all of WhatsApp's are.
             if stored.head == 0 { _ = try stored.readPage(cluster) }
             let isImported = stored.imported.contains { $0.time % 1_000 == 0 }
             if isImported || named.contains(id) { try stored.catchUp(cluster) }
@@ -189,8 +189,8 @@ struct ChatSearch {
             }
     }
 
-    /// Whether both chats have the same title or people. A personal chat in which the other person
-    /// has not answered yet is imported as a group chat under that person's name.
+    /// Whether both chats have the same title or people. A chat of two people in which the other
+    /// person has not answered yet is imported as a group chat, with that person's name as title.
     private func hasSameName(_ chat: OldChat, _ stored: StoredChat) throws(ControlFailure) -> Bool {
         switch (chat.isDirect, stored.isDirect) {
         case (false, false): (chat.title ?? "").asShownName == stored.title

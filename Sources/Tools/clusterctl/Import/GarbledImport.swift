@@ -17,6 +17,8 @@ enum GarbledImport {
         for chat in history.chats { correctKeys.formUnion(try keys(of: chat, in: history)) }
         let correctIDs = Set(history.chats.map(\.external) + history.people.map(\.external))
         for chat in garbled.chats {
+            // A garbled import would have stored the chat under this external id, or as a chat of a
+            // person whose external id is garbled. Search both for the ids of garbled messages.
             let (users, named) = (try cluster.users(of: chat), try cluster.chat(chat.external))
             var ids = Set([named].compactMap { $0 })
             for (external, user) in users where !correctIDs.contains(external) {

@@ -134,6 +134,8 @@ struct HistoryCheck {
         if id.utf8.count > maximum { throw origin.failure("an id is longer than \(maximum) bytes") }
     }
 
+    /// Refuses a time in the future. `OldHistory` has already refused entries from before 1973,
+    /// whose times are more likely seconds than milliseconds.
     private func check(time: Int64, at origin: Origin) throws(ExportFailure) {
         guard time > limits.now else { return }
         throw origin.failure(
