@@ -1,13 +1,16 @@
 import Base
 
-/// The nodes on which each user has a session, and the sessions of recently lost nodes.
+/// The nodes on which each user has a session. The sessions of a lost node are kept for a while, so
+/// that their users do not appear offline while they reconnect.
 ///
-/// Each session is stored as a 16-bit tag of its user. A link is this node's connection to another
-/// node, and is numbered by its index in `links`. The tag has the number of the link to the
-/// session's node, and a bit that says whether the socket is open. Losing a link only marks its
-/// number as lost, so even the loss of a whole zone takes no time. The link's sessions stay until a
-/// sweep removes them, one segment of `UserTags`, a range of 65,536 user ids, at a time. Only then
-/// is the number used again.
+/// A link is this node's connection to another node, and is numbered by its index in `links`. Each
+/// session is stored as a pair of its user and a 16-bit tag. The tag has the number of the link to
+/// the session's node, and a bit that says whether the socket is open.
+///
+/// Losing a link only marks its number as lost, so it is quick even if all nodes of a zone fail at
+/// once. The link's sessions stay until a sweep removes them. Each step of the sweep handles one
+/// segment of `UserTags`, which is a range of 65,536 user ids. Only after the sweep is the number
+/// used again.
 struct SessionLocations: Sendable {
     private enum Link: Equatable, Sendable {
         case unused
@@ -15,8 +18,8 @@ struct SessionLocations: Sendable {
         case lost
     }
 
-    /// How long the sessions of a lost link are kept. A dead node's registration ends after 6 s,
-    /// and its clients have 30 s more to reconnect.
+    /// How long the sessions of a lost link are kept. The coordination group takes 6 s to declare a
+    /// node dead, and the node's clients have 30 s more to reconnect.
     private static let lostLinkDelay: Duration = .seconds(36)
     /// The most lost links that wait for their sweep. The number in a tag has room for these and
     /// for all open links.
@@ -28,7 +31,7 @@ struct SessionLocations: Sendable {
     /// The oldest first. A link leaves this list when its sweep ends.
     private var lostLinks: [(link: Int, at: Moment)] = []
     /// If more links than this break within `lostLinkDelay`, the oldest are swept early. The limit
-    /// grows with the cluster, so that a whole zone fits.
+    /// grows with the number of open links, so that the loss of a whole zone stays below it.
     private var lostLinksMaximum = 32
     /// The running sweep covers the first `linksCount` lost links.
     private var sweep: (linksCount: Int, nextSegment: Int)?

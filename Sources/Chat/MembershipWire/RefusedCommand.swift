@@ -12,7 +12,8 @@ public struct RefusedCommand: Sendable {
     private let limits: MachineLimits
 
     public init(_ command: MembershipCommand, under limits: MachineLimits) {
-        // Apps create chats under the same rules as users.
+        // An app's command that creates a chat, or a command that may make a chat request, has the
+        // limits and rules of its plain form. So that form provides the text.
         self.command =
             switch command {
             case .app(let app): app.newChat?.plain ?? command
@@ -27,7 +28,8 @@ public struct RefusedCommand: Sendable {
 
     // MARK: Limits
 
-    /// The limit of every command. The node checks it before the command is proposed.
+    /// The limit on the size of every command. The node checks it before the command is proposed.
+    /// It is also the limit that is reported for a command that can reach no other.
     public static let sizeLimit = ReachedLimit(of: .request, Limits.commandBytesMaximum, "bytes")
     /// The limit that causes the refusal `tooLarge`.
     public static let valueLimit = ReachedLimit(
@@ -140,8 +142,9 @@ public struct RefusedCommand: Sendable {
     /// tell.
     private static func isFull(_ answer: MembershipAnswer) -> Bool? {
         if case .chatList(let list) = answer {
-            // A list beyond the limit contains chats with deleted accounts, which do not count. The
-            // answer does not say how many there are. Chat requests do not count either.
+            // Chat requests do not count towards the limit, and neither do chats with deleted
+            // accounts. The answer does not show the latter. So a list that is longer than the
+            // limit must have some, and may or may not be full.
             let limit = Bounds.chatsMaximum + list.values.count { $0.request != nil }
             return list.count > limit ? nil : list.count == limit
         }
@@ -179,8 +182,8 @@ public struct RefusedCommand: Sendable {
         return FieldRules.rule(of: field)
     }
 
-    /// The rule that causes the refusal `notAllowed`. Nil where a block may be the cause, which the
-    /// caller must not learn.
+    /// The rule that causes the refusal `notAllowed`. Nil where the cause may be that another user
+    /// has blocked the caller, who must not learn that.
     public var permission: String? {
         switch command {
         case .removeMember: return Self.removalRule

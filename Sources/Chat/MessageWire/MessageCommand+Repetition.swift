@@ -37,13 +37,16 @@ extension Post {
 extension AttachmentCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
-        // Ids are random, so a late retry brings back at most an empty upload.
+        // An attachment's id is random and is not used again. At worst, a late `create` after a
+        // `delete` brings the upload back without its bytes.
         case .create, .append, .delete: true
-        // Claims and holds are references that keep an attachment alive. At worst, a late retry
-        // keeps an attachment until the leader next checks for unused claims. It ends no later
-        // claim, and no hold of another call.
+        // Claims and holds are references that keep an attachment alive. A claim lasts, and a hold
+        // is for one call of the API. At worst, a late retry keeps an attachment until the leader
+        // next checks for unused claims. It never removes a later claim, or the hold of another
+        // call.
         case .claim, .release, .hold, .withdraw: true
-        // `turnOn` and `turnOff` undo each other, and so do the steps `copied` and `recopy`.
+        // Commands about the S3 bucket undo each other: `turnOn` and `turnOff`, and also `copied`,
+        // which records parts as uploaded, and `recopy`, which has them uploaded again.
         case .bucket: false
         }
     }

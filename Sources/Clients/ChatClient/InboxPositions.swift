@@ -1,7 +1,7 @@
 /// For each chat, the last message that a reader of the `Inbox` has handled.
 ///
-/// Programs store it, so its encoding must stay readable. It is that of the JavaScript library: an
-/// object with `"seq-time-digest"` for each chat.
+/// Programs store these positions, so later releases must still decode them. The encoding is the
+/// JavaScript library's: an object with `"seq-time-digest"` for each chat.
 public struct InboxPositions: Hashable, Sendable {
     /// The last handled entry of a chat. `digest` is the running hash of the chat's log up to it.
     /// If the entry at `seq` has another digest, the cluster was restored from a backup and has

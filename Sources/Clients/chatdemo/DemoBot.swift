@@ -49,7 +49,8 @@ struct DemoBot {
         let words = text.split(separator: " ")
         var data = JSONObject()
         data.set("client_id", to: .text("\(id)"))
-        // `run` tells attempts at an answer apart. All write the same text, so it can be 0.
+        // A signal with a higher `run` replaces the text of an earlier attempt at the answer. This
+        // bot writes the same text in every attempt, so it always sends 0.
         data.set("run", to: 0)
         data.set("piece", to: 0)
         if let thread = message.thread { data.set("thread", to: .integer(Int64(thread.rawValue))) }

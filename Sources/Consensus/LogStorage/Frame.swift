@@ -8,7 +8,7 @@ import Settings
 ///
 ///     0  checksum  CRC-32C over (segment nonce, offset), then everything below, padding included
 ///     4  length    of the payload, never 0
-///     8  type 1, 3 zero bytes
+///     8  type      always 1
 ///    12  count     of records
 ///    16  sequence  1, 2, 3, ... through all segments
 ///    24  durable   the last frame that was known to be durable when this one was written
@@ -117,8 +117,8 @@ struct Frame {
     /// All valid frames at any multiple of 8 from `offset` on, whatever lies between them.
     ///
     /// - Parameter sequences: only frames with these sequence numbers are checked, which saves
-    ///   time. A recycled segment is full of old frames, and of bytes that look like the start of a
-    ///   long one.
+    ///   time. A reused segment is full of old frames, and of bytes that look like the header of a
+    ///   long frame. Computing all their checksums would be slow.
     static func search(
         in file: Bytes, from offset: Int, nonce: UInt64, sequences: Range<UInt64> = 0..<UInt64.max
     ) -> [Frame] {

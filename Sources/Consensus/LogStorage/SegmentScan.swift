@@ -5,6 +5,7 @@ import Base
 /// before, and the number of the last frame that was durable when it was written.
 struct SegmentScan {
     let name: FileName
+    /// The segment's number.
     let sequence: UInt64
     let file: Bytes
     /// Nil if the header cannot be read. That is damage, because a segment is written under a
@@ -118,9 +119,9 @@ struct SegmentScan {
         min(position.next - 1, frames.reduce(header?.durable ?? 0) { max($0, $1.durable) })
     }
 
-    /// The last frame that survives any crash. It is like `durableFrame`, but allows for a power
-    /// cut that undoes the segment's renaming. Only a frame that was appended later proves that the
-    /// directory was synced.
+    /// The last frame that survives any crash. It is like `durableFrame`, but a power cut could
+    /// undo the segment's renaming until the directory is synced. Only a frame that was appended
+    /// after the renaming proves that sync. Without such a frame, only the earlier segments count.
     var lastingFrame: UInt64 {
         guard let header, position.next - 1 <= header.durable else { return durableFrame }
         return max(header.firstFrame, 1) - 1

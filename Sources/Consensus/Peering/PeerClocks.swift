@@ -5,9 +5,10 @@ import Settings
 /// from the others.
 ///
 /// A leader gives each command a time. That time decides when messages expire, when a silenced
-/// member may write again, and how old a message's id is. If the leader used its own clock, one
-/// wrong clock would decide for the whole group. Every frame carries its sender's wall clock. So
-/// each node keeps its peers' offsets, and derives three times from them:
+/// member may write again, and whether a message's `client_id`, which contains a time, is too old
+/// to accept. If the leader used its own clock, one wrong clock would decide for the whole group.
+/// Every frame between nodes carries its sender's wall clock. So each node keeps a *reading* of
+/// each peer's offset, and derives three times from the readings:
 ///
 /// - `GroupTimes.stamp` is the time for new commands. It is this node's clock, kept between 100 ms
 ///   behind and 1 s ahead of the median of the group's voters.
@@ -21,9 +22,9 @@ import Settings
 /// known, the clocks of all nodes stand in for them.
 ///
 /// Two clocks have no median. The earlier one takes its place, so that no message expires early.
-/// But that clock may be months behind, and log time does not go back: every new message id would
-/// be too old. So the later clock counts if it is near the cluster's last known time (see
-/// `follow`).
+/// But that clock may be months behind. Log time would not follow it back, so every `client_id`
+/// made by that clock would be refused as too old. So the later clock counts if it is near the
+/// cluster's last known time (see `follow`).
 ///
 /// A reading counts for 10 s. The median is that of the clocks that are known, because a group must
 /// go on. The other two times are nil unless a majority is known, because what they decide can
@@ -31,14 +32,14 @@ import Settings
 ///
 /// So a node without fresh readings goes by its own clock, and orders no purge of expired messages.
 /// A leader that wakes from a pause is the exception: its followers may still accept its entries,
-/// so it stamps them by its old readings.
+/// so it computes their time from its old readings.
 public struct PeerClocks: Sendable {
     /// What the clocks say about the log time of one group.
     public struct GroupTimes: Sendable {
         /// The time that this node may put into the log.
         public let stamp: WallTime
-        /// The earliest time that most clocks have not passed. Nil if too few clocks are known, or
-        /// if only the voters' clocks count and this node is no voter.
+        /// More than half of the clocks show this time or an earlier one. Nil if too few clocks are
+        /// known, or if only the voters' clocks count and this node is no voter.
         public let majority: WallTime?
     }
 
@@ -126,8 +127,8 @@ public struct PeerClocks: Sendable {
     public init() {}
 
     /// Records the wall clock in a peer's frame. Returns whether the peer's or this node's clock
-    /// was set since the last reading. Without a fresh reading, it returns whether the clocks
-    /// differ.
+    /// was set since the last reading. Without a fresh reading, it returns whether the two clocks
+    /// are more than a second apart.
     public mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
         // No clock is a thousand years off. Larger numbers would overflow sums.
         let bound: Int64 = 1 << 45
@@ -155,9 +156,9 @@ public struct PeerClocks: Sendable {
     /// Renews the cluster's last known time, which decides between two clocks. Call it about once a
     /// second, and when `received` or `wasOwnClockSet` returns true.
     ///
-    /// Two nodes must choose the same clock, or one would refuse the message ids that the other
-    /// makes. They share their logs, but not their memories. So log time becomes the last known
-    /// time whenever it advances, and while a node hears no peer.
+    /// Two nodes must choose the same clock, or one would refuse each `client_id` made by the
+    /// other's time. Both have the same logs, but each has its own readings. So log time becomes
+    /// the last known time whenever it advances, and while a node hears no peer.
     ///
     /// - Parameter logTime: the time of the newest entry in this node's logs. Without it, the
     ///   earlier of two clocks always counts.
@@ -203,8 +204,9 @@ public struct PeerClocks: Sendable {
             let cluster = clusterComparison(of: nodes, own: own, at: moment)
             if cluster.clocksCount > chosen.clocksCount { chosen = cluster }
         }
-        // With no fresh reading, as after a pause, go by the old ones. If this node's clock is
-        // wrong, one entry with its time would make that clock look right (see `follow`).
+        // With no fresh reading, as after a pause, go by the old ones. This node's clock may be
+        // wrong. If its time got into the log, it would become the last known time, and the wrong
+        // clock would be preferred from then on (see `follow`).
         if chosen.clocksCount == 1, voters.count > 1 {
             let old = comparison(of: nodes, own: own, at: moment, countsOldReadings: true)
             chosen.medianOffsetMilliseconds = old.medianOffsetMilliseconds
@@ -273,8 +275,8 @@ public struct PeerClocks: Sendable {
         return fresh
     }
 
-    /// Every iteration of the event loop compares the voters of its groups, so the offsets stay on
-    /// the stack.
+    /// Compares the clocks of `nodes` with this node's. Every iteration of the event loop does that
+    /// for the voters of its groups, so this avoids allocating on the heap.
     private func comparison(
         of nodes: [NodeID], own: NodeID, at moment: Moment, countsOldReadings: Bool = false
     ) -> Comparison {
@@ -300,9 +302,10 @@ public struct PeerClocks: Sendable {
         }
     }
 
-    /// Chooses between the offsets of exactly two clocks. If they are far apart, the later one wins
-    /// if the last known time is within half their gap of it. If they are close, the earlier one
-    /// always wins, or each node would follow its own clock as the two drift apart.
+    /// Chooses between the offsets of exactly two clocks. If the clocks are far apart, the later
+    /// one wins if its distance from the last known time is less than half the distance between the
+    /// clocks. If they are close, the earlier one always wins, or each node would follow its own
+    /// clock as the two drift apart.
     private func choose(earlier: Int64, later: Int64, at moment: Moment) -> Int64 {
         guard let lastKnown, later - earlier > Self.offMaximumMilliseconds else { return earlier }
         let error = later &+ moment.jumpMilliseconds(since: lastKnown)

@@ -7,9 +7,9 @@ public import Base
 /// its source. A node may not know them yet. Two ids fit unless they differ in a half that both
 /// have. A link, the connection to a peer, is open only while the ids of its two nodes fit.
 ///
-/// Both ends of a link know each other from the node list or a configuration file, so a node takes
-/// the halves that it lacks from the peer. It then tells all other peers before it sends them
-/// anything else, because these may have learnt another id.
+/// A node takes the halves that it lacks from a peer whose id fits. It can trust the peer, because
+/// the two know each other from the node list or a configuration file. It then tells its new id to
+/// all peers before it sends them anything else, because theirs may no longer fit.
 extension PeeringInstance {
     public var clusterID: ClusterID { identity.clusterID }
 

@@ -29,8 +29,8 @@ public enum GroupNumbers {
         group.rawValue >= successorsFirst
     }
 
-    /// The message group that is this shard in a new cluster. Shards count the message groups from
-    /// 0.
+    /// The message group of a shard. The shards are the message groups with which a cluster begins,
+    /// numbered from 0: shard 4 is `g104`.
     public static func messages(of shard: ShardID) -> ReplicaGroupID {
         ReplicaGroupID(messagesFirst + UInt32(shard.rawValue))
     }

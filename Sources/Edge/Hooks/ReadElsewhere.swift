@@ -5,18 +5,20 @@ import MessageWire
 /// Anna reads a chat on her laptop, her phone must remove the chat's notification and lower its
 /// badge. The same holds if she leaves the chat, or an unread message is deleted.
 ///
-/// All this is kept only in memory, so a new leader knows nothing. For read marks, the type
-/// remembers who needs no event. So a new leader may send a needless event, but omits none. For
-/// leaves and deletions it remembers who does need an event, because other users can cause these at
-/// will. There a new leader may omit an event.
+/// The message group's leader keeps all this only in memory, so a new leader knows nothing. For
+/// read marks, it remembers who needs no event. So a new leader may send a needless event, but
+/// omits none. Other users can delete messages and remove members at will, and must not be able to
+/// wake a phone by that alone. So for these it remembers who does need an event, and a new leader
+/// may omit one.
 package struct ReadElsewhere: Sendable {
     private struct Key: Hashable, Sendable {
         let chat: ChatID
         let user: UserID
     }
 
-    /// In a chat request, only this many deletions and removals cause an event. Otherwise the
-    /// sender could wake the recipient's phone without end, by sending and deleting messages.
+    /// A *retraction* is the deletion of an unread message, or the member's removal from the chat.
+    /// In a chat request, only this many cause an event. Otherwise the sender could wake the
+    /// recipient's phone without end, by sending and deleting messages.
     private static let requestRetractionsMaximum = 3
 
     /// Members who need no event: they have read everything since the chat last notified them, or
@@ -28,7 +30,7 @@ package struct ReadElsewhere: Sendable {
     private var counted = RecentValues<Key, Void>()
     /// The chats and the blocked authors that each user's last badge has left out, if any.
     private var exceptions = RecentValues<UserID, (chats: [ChatID], authors: [UserID])>()
-    /// How many deletions and removals each member has had: see `requestRetractionsMaximum`.
+    /// How many retractions each member has had.
     private var retractionCounts = RecentValues<Key, Int>()
     /// The result: the members who will get a silent event.
     var updates = SilentUpdates(mergesChats: false)
@@ -66,6 +68,7 @@ package struct ReadElsewhere: Sendable {
         if count == 0 {
             exceptions.remove(badge.user)
         } else {
+            // The weight makes long lists take more of the table's capacity.
             exceptions.set((badge.uncounted, badge.blocked), for: badge.user, weight: 1 + count / 8)
         }
     }
@@ -99,6 +102,7 @@ package struct ReadElsewhere: Sendable {
         notified.insert(Key(chat: chat, user: user))
     }
 
+    /// Records that the user has left the chat or was removed, or that the chat was deleted.
     package mutating func recordLeave(
         of user: UserID, from chat: ChatID, seq: SequenceNumber, at now: Instant
     ) {
@@ -108,7 +112,8 @@ package struct ReadElsewhere: Sendable {
         quiet.insert(key)
         guard !wasQuiet else { return }
         counted.remove(key)
-        // After a leave, the chat is a chat request only if somebody has added the user again.
+        // The user has left, so `skipsRequest` matters only if somebody adds the user again, which
+        // can make the chat a chat request.
         let member = SilentUpdates.Member(
             chat: chat, user: user, after: seq, isSilent: true,
             skipsRequest: countRetraction(for: key))

@@ -37,9 +37,9 @@ extension WebPushSubscription {
     /// The origin of the subscription's push service.
     public var origin: String { endpoint.origin }
 
-    /// Whether the push service is Google's, which must get no `Topic` header. Google takes a topic
-    /// as a collapse key. It keeps four keys for a device that is off, and after 20 pushes with a
-    /// key it delivers one in 3 minutes.
+    /// Whether the push service is Google's, which must get no `Topic` header. Google treats a
+    /// topic as an FCM collapse key. For a device that is off, it keeps the pushes of only four
+    /// keys. And after 20 pushes with a key, it delivers only one every 3 minutes.
     fileprivate var isAtGoogle: Bool {
         let host = endpoint.host.lowercased()
         return host.hasSuffix(".googleapis.com") || host.hasSuffix(".google.com")

@@ -2,8 +2,8 @@ import Replication
 
 extension ReplicaEvent {
     /// Whether a replica may get this event before the node is ready. A starting node syncs the
-    /// write-ahead log that it has read, and checks that its disk was not rolled back. Until then,
-    /// a replica must neither vote nor answer.
+    /// write-ahead log that it has read, and checks that its disk was not replaced by an older
+    /// copy. Until then, a replica must neither vote nor answer.
     var isAllowedBeforeReady: Bool {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,

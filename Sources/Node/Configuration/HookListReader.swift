@@ -26,8 +26,8 @@ enum HookListReader {
                 reader.report(element.line, "two hooks have the name \"\(name)\"")
             }
             let check = events == [HookSettings.check] ? check(&reader) : nil
-            // A hook that checks messages does not read `badges`, so `finish` reports that key as
-            // unknown.
+            // `badges` says whether notifications have the user's unread total. It is not read for
+            // a hook that checks messages, so `finish` reports it there as an unknown key.
             let hasBadges = check != nil || reader.flagIfAny("badges") ?? true
             if check != nil, hooks.contains(where: { $0.check != nil }) {
                 reader.report(element.line, "only one of \"hooks\" may have the event \"check\"")
@@ -82,9 +82,9 @@ enum HookListReader {
                 "\"events\" in \"hooks\" must list some of \(HookSettings.kinds), or only \"check\""
             )
         }
-        // `added` notifies users who were added to a chat, and `notify` those who got a message.
-        // The first needs the second: if a message follows the addition at once, the user is
-        // notified of that message instead.
+        // `added` notifies users who were added to a chat, and `notify` those who got a message. If
+        // a message arrives just after a user was added, the user is notified only of the message.
+        // So a hook with `added` alone would miss that user.
         if events.contains(HookSettings.added), !events.contains(HookSettings.notify) {
             reader.report(
                 list.line, "\"events\" in \"hooks\" must list \"notify\" beside \"added\"")

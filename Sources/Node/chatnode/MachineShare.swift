@@ -3,9 +3,9 @@ public import SystemIO
 
 /// One node's share of a machine that runs several.
 ///
-/// The share is computed from the whole machine, and then capped by the limits of the process.
-/// Dividing those limits instead would be wrong if each node already has its own control group or
-/// processors.
+/// The whole machine's processors and memory are divided among its nodes, and the share is then
+/// capped by the limits of this process. Dividing the limits of the process would give too little
+/// if each node already has its own cgroup or its own processors.
 public struct MachineShare: Sendable {
     /// The number of nodes on the machine, including this one.
     let nodesCount: Int
@@ -22,8 +22,8 @@ public struct MachineShare: Sendable {
     }
 
     /// The memory that the node may use: what it has now, plus its share of what the machine has
-    /// left. An equal share of all memory would raise a false alarm for a node with larger groups
-    /// than its neighbours.
+    /// left. A node reports a symptom when it nears this limit. With an equal share of all memory,
+    /// that would be a false alarm for a node with larger groups than its neighbours.
     ///
     /// - Parameter root: the folder that has `proc` and `sys`.
     public func memoryBytesMaximum(

@@ -17,7 +17,8 @@ extension RingStatus: TableResponse {
 }
 
 extension PlacementStatus: TableResponse {
-    /// The sum of all epochs. A damaged table may contain huge ones, so the sum saturates.
+    /// The sum of the versions (epochs) of the partition map and of each group's assignment. A
+    /// damaged table may contain huge ones, so the sum saturates.
     var version: UInt64 {
         groups.reduce(partitionsEpoch) { sum, group in
             let (next, isOver) = sum.addingReportingOverflow(group.assignment?.epoch ?? 0)

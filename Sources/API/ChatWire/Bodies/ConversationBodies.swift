@@ -20,7 +20,8 @@ public struct GroupRequest: Hashable, Sendable {
     /// Only `avatar`, `about`, `posting` and `slowSeconds` take effect in a new group chat.
     public var settings = GroupSettings()
 
-    /// Larger lists are refused with `limit_reached`, even if the configured limit were higher.
+    /// A request with more members is refused with `limit_reached`, whatever the setting
+    /// `chats.membersMaximum` allows.
     public static let membersMaximum = 10_000
 
     public init(title: String? = nil, members: [UserID]) {
@@ -34,8 +35,8 @@ public struct ConversationAnswer: Hashable, Sendable {
     public var chat: ChatID
     /// The first entry of a new chat, or the newest entry of an existing one.
     public var seq: SequenceNumber
-    /// Echoes the request. A node of a release without sealed chats leaves it out, which shows the
-    /// client that the chat is not encrypted.
+    /// Confirms that the chat is end-to-end encrypted, as requested. A node of a release without
+    /// sealed chats leaves the field out, which shows the client that the chat is not encrypted.
     public var isSealed = false
     /// The fields of the request that have not taken effect.
     public var ignored: [String] = []

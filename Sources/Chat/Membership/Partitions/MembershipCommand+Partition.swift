@@ -1,12 +1,12 @@
 public import Base
 public import MembershipWire
 
-// Says to which partition a call sends a command first, and about which users it must first read
-// facts, such as their blocks and limits. A state machine cannot ask another membership group, so
-// the command carries these facts. `moderation` is partition 0.
+// Says which partition gets a command, and which `UserFacts` its sender must read first, such as
+// whether a user has blocked the caller or has reached a limit. A state machine cannot ask another
+// membership group, so the command carries these answers. `moderation` is partition 0.
 extension MembershipCommand {
-    /// The partition to which the command goes first. Nil for a command that goes to several
-    /// groups, or to a group that its sender names.
+    /// The partition to which the command goes first, and which may pass work on to others. Nil for
+    /// a command that goes to several groups, or to a group that its sender names.
     public var partition: PartitionID? {
         switch self {
         case .register(let name, _, _, _), .access(.register(let name, _, _, _)):
@@ -17,8 +17,9 @@ extension MembershipCommand {
         case .access(.assertion): uniqueKey?.partition
         case .openDevice(let user, _, _): .inAccounts(user)
         case .createDirect(let actor, let other): DirectPair(actor, other).partition
-        // The member with the smallest id finds a chat to reuse. But an idempotency key must first
-        // be looked up in the actor's account.
+        // With `reuses`, the search for a chat with the same members begins in the partition of the
+        // member with the smallest id. But an idempotency key must first be looked up in the
+        // actor's account.
         case .createGroup(let group):
             .inAccounts(
                 group.reuses && group.key.isEmpty
@@ -39,7 +40,8 @@ extension MembershipCommand {
             .privacy(.declineAll(_, let user)), .privacy(.choose(_, let user)):
             .inAccounts(user)
         case .privacy(let command): command.withoutRequest?.partition
-        // A range of a single chat goes to that chat's partition.
+        // The command is about the chats above `first`, up to `last`. If that is a single chat, it
+        // goes to that chat's partition.
         case .awaitChanges(let user, let first, let last):
             first.rawValue &+ 1 == last.rawValue ? .inAccounts(last) : .inAccounts(user)
         case .partition(.awaitChange(let change)): .inAccounts(change.chat)
@@ -54,7 +56,7 @@ extension MembershipCommand {
             ?? AppState.user(named: name).map(PartitionID.inAccounts) ?? .moderation
     }
 
-    /// The facts that the command may need, ascending by user.
+    /// The questions for the `UserFacts` that the command may need, ascending by user.
     public var questions: [UserQuestion] {
         switch self {
         case .createDirect(let actor, let other): Self.questions(between: actor, other)

@@ -17,9 +17,9 @@ struct NodePlace: Hashable, Comparable, Error {
 /// numbers its amendments from 1.
 ///
 /// History files never change, so the tree is copy-on-write. Each amendment makes new versions of
-/// the nodes on its path, and gives them its number. So a chat's count of amendments names its
-/// root. The nodes that have changed since the last flush are in memory. Of the others, only the
-/// number is known until they are loaded from a history file.
+/// the nodes on its path, and gives them its number. So the current root's number is the chat's
+/// count of amendments. The nodes that have changed since the last flush are in memory. Of the
+/// others, only the number is known until they are loaded from a history file.
 ///
 /// - Level 4 is the root, with a child for each 262,144 entries.
 /// - A node of level 3, 2 or 1 has up to 64 children.
@@ -145,7 +145,9 @@ struct AmendmentTree: Hashable, Sendable {
 ///                - this node's number minus the child's number, shifted left; the lowest bit says
 ///                  whether the child's own bytes follow
 extension AmendmentTree {
-    /// - Parameter base: children with a higher number are written inline. By default none is.
+    /// - Parameter base: children with a higher number are written inline. It is the count of
+    ///   amendments at the last flush, to include the nodes that no history file has. By default no
+    ///   child is written inline.
     func encode(at level: Int, above base: UInt64 = .max, into writer: inout ByteWriter) {
         if let summary { return writer.write(summary) }
         writer.writeVarint(count: children.count)

@@ -2,12 +2,12 @@ internal import Base
 internal import MessageWire
 internal import Settings
 
-/// When a group must purge expired messages, and how far it has (see `Expiry`).
+/// When a message group must purge expired messages, and which it has purged (see `Expiry`).
 ///
 /// Flushed messages are not in memory, so the schedule keeps nothing for a single message. For each
 /// day on which something expires, it has the first and the last such time, and the earliest flush
 /// with such a message. That is enough to say when a purge is due and which history files it can
-/// spare, and the purge finds the messages as it reads the others.
+/// skip. The purge finds the expired messages by reading the other files.
 ///
 /// A leader orders a purge with an `ExpiryOrder`, and the next flush turns that into an
 /// `ExpiryHorizon`: the times up to which the purge destroys messages. The clocks of a majority can
@@ -24,17 +24,17 @@ struct ExpirySchedule: Sendable {
     private struct Day: Sendable {
         /// The first and the last time at which something expires.
         var ends: ClosedRange<WallTime>
-        /// No earlier flush has a message that expires on this day. It is 0 if such a message is
-        /// from before format 5.
+        /// No earlier flush has a message that expires on this day. It is 0 if that flush is
+        /// unknown, as for messages that were stored before cluster format 5.
         var lowestFlush: UInt64
     }
 
     static let dayMilliseconds: Int64 = 86_400_000
 
-    /// The days on which messages expire that no purge covers.
+    /// The days on which messages expire that no purge has destroyed yet, by days since 1970.
     private var days = SortedMap<Int64, Day>()
-    /// The horizons, the oldest first. A horizon is dropped once a later one includes it, so few
-    /// remain.
+    /// The horizons, the oldest first. A horizon is dropped once a later one reaches at least as
+    /// far, so few remain.
     private(set) var horizons: [ExpiryHorizon] = []
     /// The retention at the last command, and since when it has had this value.
     private(set) var retentionSeconds = 0
@@ -54,6 +54,8 @@ struct ExpirySchedule: Sendable {
 
     /// Notices a jump of log time and a change of the retention. Call it before each command while
     /// the schedule is active or there is a retention.
+    ///
+    /// - Parameter before: the log time of the previous command.
     mutating func follow(from before: WallTime, to now: WallTime, retentionSeconds seconds: Int) {
         let start = jumpedFrom ?? before
         let isFar = now > start.advanced(byMilliseconds: Self.dayMilliseconds)
@@ -75,19 +77,20 @@ struct ExpirySchedule: Sendable {
             lowestFlush: min(known.lowestFlush, flush))
     }
 
-    /// The earliest time at which a message may expire that no purge covers yet; nil if there is no
+    /// The earliest time at which a message that is not purged yet may expire; nil if there is no
     /// such message.
     ///
-    /// - Parameter newest: no message of the group is younger.
+    /// - Parameter newest: the time of the group's newest entry.
     func firstEnd(upTo newest: WallTime) -> WallTime? {
-        let own = days.first?.value.ends.lowerBound
+        let byTimer = days.first?.value.ends.lowerBound
         let purged = horizons.last?.sentThrough ?? .distantPast
-        guard retentionSeconds > 0, purged < newest else { return own }
+        guard retentionSeconds > 0, purged < newest else { return byTimer }
         let retained = max(purged.advanced(bySeconds: retentionSeconds), retentionSince)
-        return min(own ?? retained, retained)
+        return min(byTimer ?? retained, retained)
     }
 
-    /// Stores the order for the next flush. Returns false instead if no message is due and there is
+    /// Stores the order for the next flush. It replaces a stored order, except that only an
+    /// operator can replace an operator's. Returns false instead if no message is due and there is
     /// no retention, or if purges wait after a jump of the clocks.
     mutating func take(_ wanted: ExpiryOrder, at now: WallTime) -> Bool {
         let isDue = days.first.map { $0.value.ends.lowerBound <= min(wanted.through, now) } == true
@@ -97,7 +100,7 @@ struct ExpirySchedule: Sendable {
     }
 
     /// Turns the stored order, if there is one, into a horizon. Returns that order, and the lowest
-    /// flush that may have messages which the horizon newly covers.
+    /// flush that may have messages which this purge must destroy.
     mutating func flush(_ number: UInt64, at now: WallTime) -> (
         order: ExpiryOrder, lowestFlush: UInt64
     )? {
@@ -141,8 +144,8 @@ extension ExpirySchedule: ByteCodable {
         if retentionSeconds > 0 { retentionSince = try reader.read() }
     }
 
-    /// The `lowestFlush` of each day is stored separately, so that a schedule of format 4 keeps its
-    /// bytes.
+    /// Cluster format 4 has no `lowestFlush`. These values are encoded apart from the rest of the
+    /// schedule, so that the rest has the same bytes in that format and in later ones.
     var hasLowestFlushes: Bool { days.values.contains { $0.lowestFlush > 0 } }
 
     func encodeLowestFlushes(into writer: inout ByteWriter) {

@@ -7,10 +7,11 @@ struct ChatHistory: Sendable {
     let chat: ChatID
     /// The newest entries that are in memory.
     let newest: EntryLog
-    /// The flushed logs that are still in memory, the newest first. All earlier entries are only in
-    /// history files.
+    /// Entries that a flush has taken but that are still in memory, the newest log first. All
+    /// earlier entries are only in history files.
     let older: [EntryLog]
-    /// The erased users, whose texts are withheld.
+    /// The erased users, whose texts are withheld, each with the number of the first flush after
+    /// the erasure.
     let erased: SortedMap<UserID, UInt64>
     let expiry: Expiry
     /// Whether the chat is deleted, so that the content of all entries is withheld.
@@ -140,7 +141,8 @@ struct EntryCursor {
         FlushedPlace(chat: history.chat, seq: seq, flush: history.flushedEnd.flush)
     }
 
-    /// The first position in `range` whose entry `isBefore` rejects, or the end of the range.
+    /// Binary search: the first `seq` in `range` for whose entry `isBefore` is false, or the end of
+    /// the range.
     mutating func lowerBound(
         in range: Range<UInt64>, _ load: ChunkLoader, where isBefore: (ChatEntry) -> Bool
     ) throws(FlushedPlace) -> UInt64 {
@@ -157,7 +159,8 @@ struct EntryCursor {
     }
 }
 
-/// A query that reads entries. It holds references to them, so a worker can answer it.
+/// A query that reads entries. It holds its own references to the entries in memory, so a worker
+/// thread can answer it while the state machine goes on.
 protocol EntryReading: HistoryReading {
     /// Whether the work is small enough for the node's main thread, if the entries are in memory.
     var isQuick: Bool { get }

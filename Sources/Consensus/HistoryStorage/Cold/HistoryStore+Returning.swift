@@ -14,7 +14,8 @@ extension HistoryStore {
 
     /// Whether the replica could do without the bucket, also after a restart.
     ///
-    /// - Parameter flush: the flush that has ordered the cold parts back.
+    /// - Parameter flush: the flush that has ordered the cold parts back. The replica's durable
+    ///   snapshot must include it.
     /// - Parameter counts: says for a part that is not on the disk whether the replica needs it.
     public func hasAllParts(
         of group: ReplicaGroupID, keptThrough flush: UInt64, where counts: (AttachmentPart) -> Bool
@@ -39,13 +40,14 @@ extension HistoryStore {
         }
     }
 
-    /// The parts that are being written, and that no group lists yet.
+    /// The parts whose files are being written. No group has recorded these files yet, but they
+    /// must not be removed as unused.
     var returnsInFlight: [AttachmentPart] {
         cold.returns.compactMap(coldReading).filter { $0.stage == .writing }.map(\.part)
     }
 
-    /// Starts copying further parts back. That stops while the disk is low, so it never takes the
-    /// space that messages need.
+    /// Starts copying further parts back. That stops while the disk is low on space, so it never
+    /// takes the space that messages need.
     mutating func returnPartsIfDue() {
         guard space.isAmple else { return }
         var due = dirtyGroups().filter { groups[$0]?.parts.returning.first != nil }
@@ -99,7 +101,8 @@ extension HistoryStore {
         if add(reading.part, for: reading.group) { recordRepair(of: reading.part.file) }
     }
 
-    /// Pauses the job before it ends. It keeps its slot meanwhile, which limits the rate of copies.
+    /// Pauses the job before it ends. It still counts towards `returnsMaximum` meanwhile, which
+    /// limits the rate of copies.
     private mutating func rest(_ job: HistoryJob, _ reading: ColdReading, until end: Instant) {
         var reading = reading
         reading.stage = .resting

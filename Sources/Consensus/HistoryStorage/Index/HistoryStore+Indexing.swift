@@ -54,8 +54,8 @@ extension HistoryStore {
         groups.update(group) { $0.searches = $0.searches ?? Searches() }
     }
 
-    /// Tells the other replicas that users search the group. This needs no timer: the node reports
-    /// the disk's free space once a second (`measured`), and each report leads here.
+    /// Tells the other replicas that users search the group. This needs no timer, because `proceed`
+    /// calls it at least once a second, when the node reports the disk's free space (`measured`).
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
         let next = groups.update(group) { $0.searches?.nextAnnouncement }
         guard case let due?? = next, due <= now else { return }
@@ -71,8 +71,9 @@ extension HistoryStore {
         runs.compactMap { run in indexBytes[run.name].map { Run(run.name, bytes: $0) } }
     }
 
-    /// Starts the next index. Usually one is written at a time, with low priority. But an index
-    /// that searches lack may start beside one that nobody needs yet, which could take long.
+    /// Starts the next index. Usually one is written at a time, with low priority. But if searches
+    /// have to scan a file for lack of its index (`isMissed`), that index may start as a second
+    /// job. It need not wait for an index that nobody needs yet, which could take long.
     mutating func indexIfDue() {
         guard let indexer, space.isAmple else { return }
         var due: [Run] = []
@@ -107,8 +108,9 @@ extension HistoryStore {
         groups.values.contains { $0.searches?.missesIndex == true && $0.runs.lists(name) }
     }
 
-    /// An index that searches lack gets the priority of a flush. Otherwise their scans would leave
-    /// it no processor time, and searches would stay slow.
+    /// Has a worker build the next piece of the index. If searches scan the file meanwhile, the
+    /// work gets the priority of a flush. Otherwise their scans would leave it no processor time,
+    /// and searches would stay slow.
     private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
     {
         work(job, .index(writer), isMissed(name) ? .flushing : .maintenance)

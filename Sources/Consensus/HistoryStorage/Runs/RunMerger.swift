@@ -4,7 +4,8 @@ import Settings
 /// Merges neighbouring history files (runs) into one by copying their chunks, each about 2 KiB of
 /// one chat's entries. The merger verifies the checksums, so damage is never copied.
 ///
-/// If the output's name has a range of partitions, the chats of all other partitions are left out.
+/// After a split, the output's name can have a range of partitions, those of the successor. The
+/// chats of all other partitions are then left out.
 struct RunMerger: Sendable {
     private struct Input: Sendable {
         var scanner: RunScanner
@@ -17,8 +18,8 @@ struct RunMerger: Sendable {
     private(set) var writer: RunWriter
     private let settings: HistorySettings
     private let partitions: PartitionRange?
-    /// If set, the merge also removes deleted texts. The inputs have been through the purges that
-    /// were ordered up to the flush `cleanThrough`.
+    /// If set, the merge also removes the texts that `texts` purges. `cleanThrough` is the number
+    /// of a flush: the purges ordered up to it have nothing left to remove from the inputs.
     var purge: (texts: any HistoryPurge, cleanThrough: UInt64)?
 
     init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {

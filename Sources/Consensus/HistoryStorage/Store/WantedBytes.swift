@@ -27,7 +27,8 @@ struct WantedBytes: Sendable {
     }
 
     var isComplete: Bool { firstMissing == pieces.count }
-    /// Whether all that was asked for is here.
+    /// Whether all pieces that were asked for so far have arrived. Others may remain to be asked
+    /// for.
     var isAnswered: Bool { firstMissing >= firstUnasked }
 
     /// - Precondition: `isComplete`.

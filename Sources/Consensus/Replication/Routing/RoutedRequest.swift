@@ -17,9 +17,9 @@ public struct RoutedRequest: Hashable, Sendable {
 
     public var request: RequestID
     public var group: ReplicaGroupID
-    /// The sender numbers each series of its requests to a group, called a stream. To keep the
-    /// order, a receiver that has refused one request refuses all later requests of the same
-    /// stream.
+    /// The number of the request's *stream*: a series of the sender's requests to the group that
+    /// must stay in order. So a receiver that has refused one request refuses all later ones of the
+    /// same stream. The sender begins a new stream after a refusal, or for another receiver.
     public var stream: UInt64
     public var kind: Kind
     public var payload: Bytes
@@ -48,6 +48,7 @@ public struct RoutedRequest: Hashable, Sendable {
     }
 
     public func encode(into writer: inout ByteWriter) {
+        // The fields before the payload take at most 21 bytes.
         writer.write(atMost: 21 + payload.count) { pen in
             pen.writeLittleEndian(request.rawValue)
             pen.writeLittleEndian(stream)

@@ -10,7 +10,8 @@ struct CoordinationSnapshot: MachineSnapshot {
     static let formatVersion: UInt8 = 1
 
     let applied: AppliedPosition
-    /// The highest term whose leader has expired sessions.
+    /// The highest term whose leader has expired sessions. The state machine ignores expiries from
+    /// the leaders of earlier terms.
     let expiryTerm: Term
     let nodes: ChunkedArray<Znode>
     let sessions: SessionTable
@@ -109,7 +110,8 @@ extension Znode {
         writer.write(childrenCreated)
     }
 
-    /// Reads a znode without its links. The position of its parent has been read already.
+    /// Reads a znode, but does not link it to its parent, siblings or children. The caller has
+    /// already read the position of its parent.
     init(
         from reader: inout ByteReader, parent: ZnodePath?, parentAccess: ZnodeAccess
     ) throws(DecodeFailure) {

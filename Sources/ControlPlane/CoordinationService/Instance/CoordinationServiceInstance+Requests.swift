@@ -7,7 +7,8 @@ import ZooKeeperWire
 //
 // A `slot` is a connection's index in `table`. A read barrier is passed when this node has applied
 // all that was committed when it asked the leader. A connection's lease is the time in which its
-// session is known not to have expired. Output waits while the lease is too old.
+// session is known not to have expired. After the first quarter of the lease, output waits until
+// the leader has renewed it (see `SessionLease`).
 extension CoordinationServiceInstance {
     mutating func accept(
         _ frame: Bytes, _ slot: Int, _ machine: CoordinationMachine,
@@ -22,8 +23,8 @@ extension CoordinationServiceInstance {
             if case .ping = decoded.request { return ping(slot) }
             enqueue(decoded, bytes: frame.count, slot, into: &directives)
         } catch {
-            // The frame cannot be decoded. Its refusal is queued with `ping` in place of an
-            // operation.
+            // The frame cannot be decoded, so its operation is unknown. Its refusal waits in the
+            // queue like any request, with `ping` as a placeholder for the operation.
             guard let xid = error.xid else { return drop(slot, into: &directives) }
             append(
                 .refusal(error.error, closes: error.closes), xid: xid, for: .ping, bytes: 0, slot)
@@ -56,7 +57,8 @@ extension CoordinationServiceInstance {
     ) {
         let operation = frame.request.operation
         if table[slot].isReadOnly, operation.isWrite || operation == .sync {
-            // A replicated session cannot be closed without a leader.
+            // A read-only connection may only close a local session, which just this node knows.
+            // Closing any other session needs a leader.
             guard operation == .closeSession, Self.isLocal(table[slot].session) else {
                 return append(
                     .refusal(.notReadOnly, closes: false), xid: frame.xid, for: operation,
@@ -77,8 +79,9 @@ extension CoordinationServiceInstance {
     }
 
     /// The error with which to refuse a write before it is proposed; nil if it may go into the log.
-    /// The frame and the connection's identities have limits of their own, but each `auth` entry of
-    /// an ACL expands to all identities, so ACLs are checked here.
+    /// A frame's size and a connection's identities are limited elsewhere. But an ACL entry with
+    /// the scheme `auth` expands to all these identities, so the size of the expanded ACLs is
+    /// checked here.
     private func refusal(of write: CoordinationOperation, _ slot: Int) -> ZooKeeperError? {
         switch write {
         case .one(let operation): if createsLongPath(operation) { return .badArguments }
@@ -175,7 +178,8 @@ extension CoordinationServiceInstance {
         guard !table[slot].isBacklogged else { return false }
         guard !table[slot].isDirty || table[slot].output.count < settings.backlogBytesPausing
         else {
-            // If the output waits for the lease, `holdOutput` calls `awaitTurn` when it is sent.
+            // Too much output is unsent, so go on in the next iteration. But if that output waits
+            // for the lease, `holdOutput` calls `awaitTurn` once it can be sent.
             if table[slot].lease?.heldSince == nil { awaitTurn(slot) }
             return false
         }

@@ -5,10 +5,11 @@ import ZooKeeperWire
 /// Tracks on the leader when each session was last active, and finds those that have been silent
 /// for too long.
 ///
-/// Deadlines are rounded up to the next tick, with one bucket of sessions per tick. A touch, which
-/// reports a client's activity, changes only the session's own deadline. When a bucket's tick has
-/// come, sessions with a later deadline move to the bucket of that deadline. `pause` stops the
-/// tracker's clock for the time in which the node did not run.
+/// Time is divided into ticks of equal length. Deadlines are rounded up to the next tick, with one
+/// bucket of sessions per tick. A touch, which reports a client's activity, changes only the
+/// session's own deadline. When a bucket's tick has come, sessions with a later deadline move to
+/// the bucket of that deadline. `pause` stops the tracker's clock for the time in which the node
+/// did not run.
 struct SessionTracker: Sendable {
     private struct Key: RawRepresentable, Sendable {
         let rawValue: UInt64
@@ -60,7 +61,9 @@ struct SessionTracker: Sendable {
         _ = tracked.update(Key(session.id)) { $0.silentUntil = end }
     }
 
-    /// Returns the sessions that have been silent since they were taken over.
+    /// Returns the sessions that have been silent since `takeOver`. A leader that transfers the
+    /// leadership sends them to the next one. Otherwise each transfer would restart their timeouts,
+    /// and a dead client could keep its locks for ever.
     func silent(at now: Instant) -> [SilentSessions.Session] {
         let all = tracked.sortedKeys().compactMap { key -> SilentSessions.Session? in
             guard let session = tracked[key], let end = session.silentUntil else { return nil }
@@ -140,8 +143,8 @@ struct SessionTracker: Sendable {
         return overdue
     }
 
-    /// Returns those of `ids` that are still overdue. A touch may have arrived while the leader
-    /// proved that it still leads.
+    /// Returns those of `ids` that are still overdue. Before it expires sessions, the leader
+    /// confirms that it still leads, and a touch may have arrived meanwhile.
     func stillOverdue(_ ids: [CoordinationSessionID], at now: Instant) -> [ExpiringSession] {
         let current = tick(at: now)
         return ids.compactMap { id in

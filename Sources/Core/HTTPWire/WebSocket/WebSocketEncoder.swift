@@ -1,6 +1,7 @@
 public import Base
 
-/// Encodes frames. Messages are never fragmented. Clients pass a mask, servers do not.
+/// Encodes WebSocket frames. A message is always one frame, unless the caller builds fragments with
+/// `writeHeader`. Clients pass a mask, servers do not.
 public enum WebSocketEncoder {
     /// The largest payload of a control frame (RFC 6455 §5.5).
     public static let controlBytesMaximum = 125
@@ -103,6 +104,7 @@ public enum WebSocketEncoder {
     private static func frame(
         _ opcode: WebSocketOpcode, _ payload: Bytes, mask: UInt32?
     ) -> Bytes {
+        // The longest head has 14 bytes.
         var head = ByteWriter(reserving: 14 + (mask == nil ? payload.count : 0))
         writeHeader(opcode: opcode, payloadCount: payload.count, mask: mask, into: &head)
         guard let mask else {

@@ -42,7 +42,7 @@ struct ListMembers: Operation {
         switch answer {
         case .page(.members(let version, let members)):
             list = MembersAnswer(members: members, membersVersion: version)
-        // A silenced member may not write until a certain time.
+        // The answer has this form if some members are silenced: forbidden to write until a time.
         case .page(.silencedMembers(let found)):
             list = MembersAnswer(members: found.members, membersVersion: found.version)
             list.silences = found.silences
@@ -65,7 +65,8 @@ struct PutMember: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
         let body = try request.body(MemberRequest.self)
-        // An import can backdate the change.
+        // An import can backdate the change. Only a `GroupCommand` can carry that time, or act for
+        // a server key that is not a member (`managesChats`).
         let time = try request.importTime()
         if let end = body.silencedUntil {
             let change = GroupCommand.Change.silence(user, until: end, role: body.role)
@@ -96,8 +97,8 @@ struct RemoveMember: Operation {
         "removeMember", query: ["ban?": .flag, "time?": .importTime],
         answers: [200: .memberAnswer], errors: [.notMember])
     private let command: MembershipCommand
-    /// If the owner leaves or a key removes the owner, another member becomes owner. This delays
-    /// the answer until that has happened.
+    /// If the owner leaves or a server key removes the owner, another member becomes owner. This
+    /// delays the answer until that has happened.
     private var settlement: Settlement?
     /// The final answer, while `settlement` delays it.
     private var end: Step?
@@ -130,8 +131,8 @@ struct RemoveMember: Operation {
 }
 
 extension ClusterResponse {
-    /// The profiles in this response. Empty after a failure: a page is useful without profiles, and
-    /// clients can ask for them.
+    /// The profiles in this response. Empty after a failure: a page of results is useful without
+    /// its users' profiles, and clients can ask for them separately.
     var people: [UserProfile] {
         if case .found(.profiles(let profiles)) = self {
             profiles.map(UserProfile.init)

@@ -25,7 +25,8 @@ extension GatewayInstance {
         counters.collapsed += UInt64(sessions[connection]?.enqueue(push, limit: limit) ?? 0)
         // The bytes of the waiting pushes that no gap can replace.
         let fixed = sessions[connection]?.fixedBytes ?? 0
-        // A suspended session has lost its socket, and collects pushes until its client returns.
+        // A suspended session has lost its socket, and collects pushes until its client returns. If
+        // it collects too many, it ends, and the client must begin a new session.
         if sessions.suspended.contains(connection) {
             if sessions[connection]?.waitingCount ?? 0 > SentPushes.countMaximum {
                 removeSession(connection)

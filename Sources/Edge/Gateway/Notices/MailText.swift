@@ -1,7 +1,7 @@
 import Base
 import ChatTypes
 
-/// What a mail says. No subject has a text that a user chose.
+/// The subject and body of a mail to a user. A subject never contains text that a user has chosen.
 package struct MailText: Sendable {
     let subject: String
     let lines: [String]

@@ -5,7 +5,8 @@ public struct SessionChange: Hashable, Sendable {
     public enum Kind: UInt8, Sendable {
         /// The user's first session has begun, or the last one has ended.
         case began, ended
-        /// The user's sessions have lost their last socket, or have one again.
+        /// The user's sessions have lost their last socket and wait for a client to reconnect, or
+        /// have a socket again.
         case suspended, resumed
     }
 
@@ -17,7 +18,8 @@ public struct SessionChange: Hashable, Sendable {
         self.user = user
     }
 
-    /// The message for this change alone.
+    /// The message that tells other nodes of this change alone. `number` counts this node's
+    /// changes, and the other nodes acknowledge it.
     func message(numbered number: UInt64) -> ConnectedUsersMessage {
         switch kind {
         case .began, .ended: .changed(change: number, user, isHere: kind == .began)
@@ -41,11 +43,12 @@ extension SessionChange: ByteCodable {
     }
 }
 
-/// The changes that a node of a large cluster collects, to send them in one message.
+/// The changes that a node collects, to send them in one message. Only the nodes of a cluster
+/// larger than `smallClusterNodesMaximum` do that.
 struct SessionChangeBatch: Sendable {
     private static let delayMinimum: Duration = .milliseconds(25)
-    /// The delay grows by this much for each peer. A batch goes to every peer, so this limits a
-    /// node to 2,000 messages a second with batches that are not full.
+    /// A batch that is not full waits at least this long for each peer. Every peer gets the batch,
+    /// so such batches cost a node at most 2,000 messages a second.
     private static let microsecondsPerPeer = 500
     private static let changesMaximum = 1_024
 

@@ -33,12 +33,12 @@ package struct ReplicaDuty: Sendable {
     package let node: NodeID
     /// The voters that the group shall have.
     package var assigned: [NodeID]
-    /// The voters that its leader has written into the tables.
+    /// The voters that the group has at present, as its leader has recorded them in the tables.
     package var written: [NodeID]
     /// The configuration as the leader reports it; nil if no leader has answered.
     package var members: [GroupMember]?
-    /// The id of the node's replica, if the replica is whole: the node knows that it is a committed
-    /// voter, and it lacks no history file or attachment part.
+    /// The id of the node's replica, if the replica is whole: it is a voter in a committed
+    /// configuration, and it lacks no history file or attachment part that it could still get.
     package var wholeReplica: ReplicaID?
     /// Whether the controller may still give the group to this node, in place of a lost voter.
     package var mayBeSubstitute = false
@@ -50,7 +50,8 @@ package struct ReplicaDuty: Sendable {
     /// Whether the group needs nothing more from this node.
     package var isMet: Bool {
         let voters = members?.filter { $0.standing != .learner } ?? []
-        // After the loss of a disk, the voter on this node is a replica that no longer exists.
+        // Compare the replica's id too. After the loss of a disk, the voter on this node is a
+        // replica that no longer exists.
         if written.contains(node) || voters.contains(where: { $0.node == node }) {
             return voters.allSatisfy { $0.standing == .voter }
                 && voters.contains {
@@ -58,8 +59,8 @@ package struct ReplicaDuty: Sendable {
                 }
         }
         guard assigned.contains(node) || mayBeSubstitute else { return true }
-        // A node that is only about to vote is not waited for if the group has enough healthy
-        // voters without it. A move for balance may take hours.
+        // This node is not a voter yet. Do not wait for that if the group has enough healthy voters
+        // without it, because moving a replica to balance the load may take hours.
         return voters.count >= assigned.count && voters.allSatisfy { $0.isInStep == true }
     }
 }
@@ -74,9 +75,10 @@ extension ReplicaDuty {
             raft.configuration.isVoter(raft.identity.member),
             raft.configurationIndex <= raft.commitIndex
         else { return }
-        // The voters that must lack a file before it counts as lost. A restart takes no copy away,
-        // so it need not wait for a voter that is down. A node with a new disk must wait, or the
-        // next machine to be replaced could be the one with the last copy.
+        // A missing file counts as lost, and is not waited for, if all voters in `asked` lack it. A
+        // restart takes no copy away, so it need not wait for a voter that is down. A node with a
+        // new disk must wait, or the next machine to be replaced could be the one with the last
+        // copy.
         var asked = raft.configuration.voterNodes.filter { beganEmpty || facts.answers($0) }
         if isPlanted(.probeAwaitsAbsentVoter) { asked = raft.configuration.voterNodes }
         if let shortfall = node.history.shortfall(of: group.id),
@@ -89,8 +91,8 @@ extension ReplicaDuty {
 }
 
 extension HistoryShortfall {
-    /// Whether no voter has the files that are missing here. To wait for such a file would keep all
-    /// voters out of service after a restart.
+    /// Whether no voter has the files that are missing here. If nodes waited for such a file, none
+    /// of the group's voters would ever become ready after a restart.
     fileprivate func isLostForGood(among voters: [NodeID], _ facts: GrowthFacts) -> Bool {
         let flushesCount = { (ranges: [ClosedRange<UInt64>]) in ranges.reduce(0) { $0 + $1.count } }
         return !isCatchingUp && unsuppliedParts.count == partsCount

@@ -26,6 +26,7 @@ extension NodeStorage {
         isLow = lacksInodes || space.lacksBytes(segmentBytes: segmentBytes, after: before)
         for (group, snapshot) in postponed where hasRoom(for: snapshot.bytes) {
             postponed[group] = nil
+            // If a split or a rebuild has created the group, save its initial state.
             if let successor = successors[group] {
                 save(successor.image.material, of: successor.as)
             } else {
@@ -62,8 +63,9 @@ extension NodeStorage {
     /// Whether a new file of this size fits, as far as is known.
     package func hasRoom(for bytes: Int) -> Bool { bytes < log.freeBytes }
 
-    /// The disk had no space for the directives before `token`, which is not a token of the log.
-    /// The files that they have begun are removed.
+    /// The disk had no space for the sequence of directives that `token` identifies. That is never
+    /// an append to the log, which has its reserve. The files that these directives have begun are
+    /// removed.
     package mutating func ranOutOfSpace(_ token: StorageToken, at now: Instant) {
         watch.ended(token)
         fullUntil = now + Self.refusalDelay
@@ -74,6 +76,7 @@ extension NodeStorage {
         case .log: unreachable("\(token) belongs to the log, which has a reserve")
         case .history: break
         case .maintenance: log.didRunOutOfSpace(token, into: &steps)
+        // The write was of the file `marks`, which records how far the peers' logs have reached.
         case .snapshot where token == savingMarks:
             (savingMarks, waitingMarks) = (nil, nil)
             directives.append(.marksPostponed)

@@ -18,12 +18,13 @@ struct ErasureNotice: Sendable {
     /// Whether all requests so far have succeeded.
     private var isComplete = true
 
-    /// A notice to the membership groups that a purge has covered deleted chats; nil if none has.
+    /// A notice to the membership groups that deleted chats have been purged; nil if none is due.
     ///
-    /// Any membership group may have had such a chat's title or `data` in its log, so all their
-    /// nodes replace their write-ahead logs. All groups on those nodes then write snapshots, which
-    /// is too costly to do for each deletion. While one membership group has no majority, each
-    /// attempt notifies all of them again, but a node limits how often it replaces its log.
+    /// Any membership group may have had such a chat's title or `data` in its log. To get rid of
+    /// these bytes, all their nodes replace the files of their write-ahead logs. All groups on
+    /// those nodes then write snapshots, which is too costly to do for each deletion. While one
+    /// membership group has no majority, each attempt notifies all of them again, but a node limits
+    /// how often it replaces its log.
     init?(ofChatsIn machine: borrowing MessageMachine) {
         guard let generation = machine.purgeOfDeletedChats else { return nil }
         group = machine.group
@@ -32,10 +33,11 @@ struct ErasureNotice: Sendable {
     }
 
     /// A notice to the groups that store the attachments of destroyed messages; nil if there are
-    /// none.
+    /// none. It releases the messages' *claims*, the references that keep attachments alive.
     ///
-    /// Without the notice, the uploaders could still download these attachments, and they would
-    /// stay on the disks for a day.
+    /// An upload has a claim of its own for a day, which the notice releases too. Otherwise the
+    /// uploaders could still download these attachments, and they would stay on the disks that
+    /// long.
     init?(ofFilesIn machine: borrowing MessageMachine, _ partitions: PartitionMap) {
         guard let (listed, unused) = machine.expiredFiles else { return nil }
         var byGroup = SortedMap<ReplicaGroupID, [AttachmentClaim]>()
@@ -60,8 +62,8 @@ struct ErasureNotice: Sendable {
     }
 
     /// The command to propose after the last response. After a failure it is a tick, which only
-    /// advances the group's log time. An attempt releases only the references to attachments that
-    /// are older than log time, so the next attempt then gets further.
+    /// advances the group's log time. An attempt releases only claims that are older than log time,
+    /// so the tick lets the next attempt release newer ones.
     var conclusion: SweepRound.Directive {
         .propose(.expiry(isComplete ? completion : .tick), group)
     }

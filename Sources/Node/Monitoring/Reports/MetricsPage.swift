@@ -8,7 +8,7 @@ import Membership
 import NodeReplicas
 import Settings
 
-/// The response to `/metrics`: a reading for each row of the table `Metric`.
+/// The response to `/metrics`, with the current values of each case of `Metric`.
 struct MetricsPage {
     let readings: NodeReadings
     let groups: [GroupStatus]

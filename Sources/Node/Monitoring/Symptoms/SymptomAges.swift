@@ -3,14 +3,14 @@ import Base
 
 /// Since when each symptom, a sign of trouble that this node sees, has lasted without a break.
 struct SymptomAges: Sendable {
-    /// When each symptom began. The keys lack the details, which change from sample to sample. The
-    /// dictionary is never iterated.
+    /// When each symptom began. The keys lack the details, which change from sample to sample. This
+    /// dictionary and the next are never iterated, so their random order does no harm.
     private var onsets: [Symptom: Instant] = [:]
-    /// How many entries each lagging replica lacked. The dictionary is never iterated.
+    /// How many entries each lagging replica lacked at the last call of `record`.
     private var lags: [Symptom: Int] = [:]
 
-    /// Replaces the known symptoms by `seen`, and returns them with their ages. A new symptom may
-    /// already have an age.
+    /// Replaces the known symptoms by `seen`, and returns them with their ages. A new symptom's age
+    /// starts at its own `seconds`, which the code that found it may have set.
     ///
     /// - Parameter lags: how many entries each lagging replica lacks. If that number has shrunk,
     ///   the replica is catching up, and the age of its symptom starts again at zero.

@@ -14,10 +14,12 @@ public struct Target: Sendable {
 
     /// The benchmark cases that can meet the target, the one with the most work first. It is enough
     /// if one of them does. The report shows the result for each. A name such as `8x32` means 8
-    /// connections with 32 messages in flight each.
+    /// connections with 32 messages in flight each. With `_online` the receivers are connected, and
+    /// with `_any` the senders use all nodes in turn.
     public let caseNames: [String]
     /// The figure's name in the benchmark's output. `ops_s` is the rate, and `srv_cpu_s_100k` the
-    /// servers' CPU seconds for 100,000 operations.
+    /// servers' CPU seconds for 100,000 operations. `p99_times` is the factor by which uploads
+    /// raise the p99 latency of sends.
     public let figure: String
     public let bound: Bound
 
@@ -66,6 +68,8 @@ public struct Target: Sendable {
     ]
 
     /// The targets for deliveries, idle sockets, the loss of a node, searches and chat lists.
+    /// `Comparison.ceilingName` stands for the machine's own limit, as `chatbench ceiling` measures
+    /// it.
     private static let live = [
         Target(
             ["fanout100x8"], "ops_s",

@@ -2,8 +2,8 @@ import Base
 import SystemIO
 import ZooKeeperWire
 
-/// A ZooKeeper client that writes to one node, one change after the other, and resumes its session
-/// whenever it loses the connection.
+/// A ZooKeeper client that connects to one server and writes one znode over and over, with one
+/// write in flight. It resumes its session whenever it loses the connection.
 final class FailoverClient {
     static let path = ZnodePath("/failover")
     private static let redialPause: Duration = .milliseconds(10)

@@ -14,7 +14,8 @@ struct BucketCalls {
         let silent: [NodeID]
         let answers: [BucketAccess]
 
-        /// Whether a node has found this cluster's id in the bucket's object `owner`.
+        /// Whether a node has found this cluster's id in the bucket's object `owner`, which names
+        /// the one cluster that may change the objects.
         var isOwned: Bool { answers.contains(where: \.isOwned) }
         /// Set if a lifecycle rule of the bucket will delete objects: the date and the rule's name.
         var expiry: String? { answers.compactMap(\.expiry).first }
@@ -80,7 +81,8 @@ struct BucketCalls {
         return try calls.map(ask)
     }
 
-    /// Has each node try the bucket, since each has its own server and key.
+    /// Has each node try the bucket, since each has its own settings for the S3 server and the
+    /// access key.
     func testNodes(at address: String) throws(ControlFailure) -> NodeTests {
         let call = AdminRoutes.testBucket(BucketOrder(address: address))
         let tests = NodeResponses(try endpoints.ask(all: endpoints.allNodes, call)) {
@@ -125,8 +127,8 @@ struct BucketCalls {
     ) throws(ControlFailure) -> (BucketStatus, ControlStatus) {
         guard let limit else { return (first, .good) }
         let (deadline, progress) = (SystemClock.instant() + limit, ProgressLines())
-        // Wait only for the files that were old enough at the start (`dueBy`), because more files
-        // become old all the time.
+        // Attachments move to the bucket at a certain age, and more reach it all the time. So wait
+        // only for those that were old enough at the start (`dueBy`).
         let call = AdminRoutes.bucket(BucketProgressQuery(dueBy: first.dueBy))
         var (status, line) = (first, first.line)
         while !isOver(status) {
@@ -147,7 +149,8 @@ struct BucketCalls {
         return (status, .good)
     }
 
-    /// What the nodes still fetch, and the problems that can hold the work up.
+    /// How many attachment parts the nodes still have to fetch, and the problems that can delay
+    /// moving attachments into the bucket or back.
     private func obstacles() throws(ControlFailure) -> [String] {
         let survey = try ClusterReport(endpoints.widened.limited(to: .seconds(3))).survey
         let replicas = survey.reports.flatMap { $0.holdings?.replicas ?? [] }
