@@ -9,6 +9,7 @@ struct MembershipSnapshot: MachineSnapshot {
     static let accountsVersion: UInt8 = 2
 
     let version: UInt8
+    /// What the group keeps for apps and for moderation, such as server keys.
     let apps: AppState
     let applied: AppliedPosition
     /// The clock by which revocations expire, in milliseconds.
@@ -23,6 +24,7 @@ struct MembershipSnapshot: MachineSnapshot {
         // Reserves more than most states need. Unused pages cost no memory, whereas growing the
         // buffer would copy all of it.
         writer.expect(1 << 16 + 512 * (users.count + chats.count))
+        // The upper bits of the version byte say which parts of `apps` the snapshot has.
         writer.write(version | apps.snapshotFlags)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))
         if version != Self.firstVersion {

@@ -14,6 +14,7 @@ struct SuccessorSnapshot: MachineSnapshot {
 
     func encode(into writer: inout ByteWriter) {
         invariant(parent.unwritten.isEmpty, "a successor begins with an unwritten flush")
+        // The chats as of the last flush, and those that have changed since, by partition.
         var (packedPartitions, open) = (parent.packedPartitions, parent.open)
         for partition in packedPartitions.indices where !partitions.contains(UInt16(partition)) {
             packedPartitions[partition] = PackedPartition()

@@ -42,13 +42,15 @@ extension RookeryClient {
         } catch {
             // An earlier call has already answered, with another text.
             if error.code == .clientIDConflict { return }
+            // The id has the time of `message`. If the chat refuses it as too old, answer with a
+            // new id, although a retry could then add a duplicate.
             guard error.code == .clientIDExpired else { throw error }
             try await send(answer, to: message.chat)
         }
     }
 
-    /// The `client_id` that `answerOnce` uses. A bot that streams its answer in signals before
-    /// sending it must name this id in them.
+    /// The `client_id` that `answerOnce` uses. A bot that shows its unfinished answer through
+    /// `signal` must name this id in those signals.
     public nonisolated func answerID(for message: ChatMessage, part: UInt16 = 0)
         throws(ChatClientFailure) -> ClientMessageID
     {

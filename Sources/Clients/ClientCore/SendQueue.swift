@@ -18,7 +18,7 @@ struct SendQueue: Sendable {
         case queued
         /// Sent; the answer is pending.
         case sent(answerBy: Instant)
-        /// Rejected for now; it will be sent again.
+        /// Rejected with a temporary error; it will be sent again.
         case paused(until: Instant)
     }
 
@@ -73,13 +73,14 @@ struct SendQueue: Sendable {
         return nil
     }
 
-    /// How often the message with this number was rejected for now; nil if it was answered before.
+    /// How often the message with this number has got a temporary error; nil if it is no longer
+    /// pending.
     func failuresCount(of number: Int64) -> Int? {
         guard let index = index(of: number) else { return nil }
         return slots[index]?.failuresCount
     }
 
-    /// Delays a message that was rejected for now.
+    /// Delays a message that has got a temporary error.
     mutating func pause(_ number: Int64, until: Instant) {
         guard let index = index(of: number), let message = slots[index] else { return }
         if case .sent = message.state { sentCount -= 1 }

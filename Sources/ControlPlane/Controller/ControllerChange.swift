@@ -43,8 +43,8 @@ public struct ControllerChange: Hashable, Sendable {
         /// An operator's choice of voters has expired, or the group no longer avoids the target of
         /// a failed move.
         case orderExpired(ReplicaGroupID)
-        /// The successors of a split message group have had leaders, and get their partitions in
-        /// the map.
+        /// Each successor of a split message group has elected its first leader, so the partition
+        /// map now gives the successors their partitions.
         case partitions(epoch: UInt64, groupsCount: Int)
         /// Like `partitions`, for the map of the membership groups.
         case accounts(epoch: UInt64, groupsCount: Int)
@@ -73,8 +73,8 @@ public struct ControllerChange: Hashable, Sendable {
 
 /// What the controller wants done.
 public enum ControllerDirective: Hashable, Sendable {
-    /// Propose the change to the coordination group, under the cluster's own identity. The caller
-    /// reports the result with `changeDidFinish`.
+    /// Propose the change to the coordination group, with the ZooKeeper identity that owns the
+    /// tables. The caller reports the result with `changeDidFinish`.
     case commit(ControllerChangeID, ControllerChange)
     case observe(ControllerObservation)
 }

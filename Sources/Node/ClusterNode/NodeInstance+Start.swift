@@ -26,10 +26,13 @@ extension NodeInstance {
         var node = NodeInstance(disk, random: SeededRandom(seed: seed), at: moment)
         disk.images.restore(recovery.plans(and: node.plan), by: plan.restoreAll)
         try node.restoreReplicas(recovery, disk.images, seed: seed, at: moment)
+        // Refuse to start if the history files belong to another history, or contradict each other.
         try node.history.checkRuns(among: names, of: node.replicas)
 
         directives += disk.directives
         node.carryOutRoster(at: moment, into: &directives)
+        // Leftovers are unfinished files and unused snapshots from a crash. Left files are logs and
+        // snapshots that the node has abandoned after damage or a rollback of its disk.
         node.storage.started(
             leftovers: SnapshotFile.leftovers(among: names, groups: recovery.groups),
             leftFiles: names.filter(LeftFiles.contains))

@@ -177,6 +177,7 @@ struct ConfigurationReader {
             settings.node.issuers = IssuerListReader.read(from: &section, paths: paths)
         }
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
+        // Some defaults depend on other keys that the file sets.
         SettingRelations.adapt(name, given: given, in: &settings)
         for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }
         section.finish()

@@ -2,8 +2,8 @@ import AdminWire
 import Base
 import Configuration
 
-/// Checks that the expected node of one cluster answers at each admin address. The result is cached
-/// for all requests of a command.
+/// Checks that each admin address leads to the expected node, and that all these nodes belong to
+/// one cluster. The result is cached for all requests of a command.
 final class AddressCheck {
     /// The result of the first `run`; nil before it.
     private var failures: [NodeAnswer]?

@@ -9,8 +9,8 @@ struct AdminEndpoints {
     /// was read.
     private(set) var configuration: ClusterConfiguration
     /// The nodes to query: all, or the one chosen with `--node`. The node that gave the node list
-    /// comes first, because it has just answered. A frozen node might accept a change and never
-    /// report the result.
+    /// comes first, because it has just answered. Any other node might hang, and then accept a
+    /// change without ever reporting the result.
     private(set) var nodes: [NodeConfiguration]
     /// The nodes of the cluster that were not removed, ascending.
     private(set) var allNodes: [NodeConfiguration]
@@ -101,7 +101,7 @@ struct AdminEndpoints {
         try send(call.request, to: nodes, timeout: timeout ?? Self.nodeTimeout)
     }
 
-    /// Sends some nodes at once a request that they may have to forward to a group.
+    /// Sends a request to these nodes at once. They may have to forward it to a group.
     func ask<Answer>(
         all nodes: [NodeConfiguration], _ call: AdminCall<Answer>
     ) throws(ControlFailure) -> [NodeAnswer] {

@@ -20,7 +20,8 @@ public struct MessageExtras: Hashable, Sendable {
     /// Whose reaction is removed, if not the sender's.
     public var reactor: UserID?
     /// The name of the server key that sends the entry without being a member of the chat. Only the
-    /// gateway sets it, and before format 4 only for a removal.
+    /// gateway sets it, and before format 4 only to delete a message or to remove another user's
+    /// reaction.
     public var key: String?
     /// Mentioned users who have blocked the sender. The gateway sets it, and no entry shows it.
     public var blockers: [UserID] = []
@@ -38,8 +39,8 @@ public struct MessageExtras: Hashable, Sendable {
     /// this is true, the position moves only in the entry's "column": its thread if it has one, and
     /// otherwise the main conversation.
     public var limitsSeenToColumn = false
-    /// Whether `key` may attach the files of all chats. The gateway checks attachments, so this is
-    /// not encoded.
+    /// Whether `key` may attach the files of all chats. Only the gateway needs this, to check the
+    /// attachments, so it is not encoded.
     public var keyReadsAllChats = false
     /// Whether the app's check has replaced the text or `data`. Only the gateway sets it.
     public var isChanged = false

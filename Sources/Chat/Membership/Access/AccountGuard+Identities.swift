@@ -6,6 +6,7 @@ internal import MembershipWire
 //
 // An outside identity is the user's id at an app's server or at an issuer, such as an OpenID
 // Connect provider. These vouch for the user with an assertion, which is a signed token.
+// `announce` tells the user's other log-ins, hooks and the user's e-mail address of a change.
 extension AccountGuard {
     private var identities: [OutsideIdentity] { access.identities(after: app.external) }
 
@@ -64,13 +65,14 @@ extension AccountGuard {
     private mutating func takeProfile(of asserted: AssertedUser, isFirst: Bool) {
         var (name, avatar) = (asserted.user.profile.displayName, asserted.user.avatar)
         if !asserted.issuer.isEmpty {
-            let last = access.assertedName
+            let lastAssertedHash = access.assertedName
             if let name { access.assertedName = XXH64.hash(Bytes(name)) }
             // Earlier releases accepted an e-mail address as the display name, where everybody
             // could read it. Such a name is replaced or removed.
-            if last == nil, isFirst, EmailAddress(displayName) != nil {
+            if lastAssertedHash == nil, isFirst, EmailAddress(displayName) != nil {
                 name = name ?? ""
-            } else if !displayName.isEmpty, last != XXH64.hash(Bytes(displayName)) {
+            } else if !displayName.isEmpty, lastAssertedHash != XXH64.hash(Bytes(displayName)) {
+                // The name is not the one that an issuer gave last, so the user has chosen it.
                 name = nil
             }
             // A picture that is no web address is an upload, which the user has chosen.
@@ -115,6 +117,7 @@ extension AccountGuard {
         guard identity.isUsersOwn || caller == .trusted else {
             return .access(.obstacle(.appsIdentity))
         }
+        // An account without a password must keep another identity to log in with.
         guard !hash.isEmpty || waysIn(for: caller).contains(where: { $0 != identity }) else {
             return .access(.obstacle(.lastWayToLogIn))
         }

@@ -3,7 +3,8 @@ internal import ChatTypes
 internal import MembershipWire
 
 // What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`. A
-// group `isDivided` if other membership groups have some of the partitions.
+// group `isDivided` if other membership groups have some of the partitions. `restores` is the part
+// of the state that has the timeline, the token epoch and the jumps of the ids.
 extension MembershipMachine {
     /// Ids jump at least this far, in case the lost log entries gave out more than one id each
     /// millisecond.
@@ -23,6 +24,7 @@ extension MembershipMachine {
         if isBlank { beginTokenEpoch(in: timeline) }
         guard timeline.followsLoss else { return }
         skipLostIDs(since: latest, at: timeline.time)
+        // The lost log entries may have given out MLS key packages that must be used only once.
         dropOneTimeKeyPackages()
     }
 
@@ -91,6 +93,7 @@ extension MembershipMachine {
         devicesCreated = max(devicesCreated, jump(from: devicesCreated))
         restores.reportsSkipped = jump(
             from: max(restores.reportsSkipped, apps.reports.newest.rawValue))
+        // Snapshots must include `apps` from now on, or the jump of its audit log would be lost.
         apps.isUsed = true
         apps.audit.skip(to: jump(from: apps.audit.count))
     }

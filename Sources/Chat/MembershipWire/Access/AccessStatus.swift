@@ -9,8 +9,10 @@ public struct AccessStatus: Hashable, Sendable {
     /// A counter that the signature of each mailed code covers. Raising it invalidates all codes
     /// that were mailed so far.
     public var codesEnded: UInt64 = 0
+    /// The e-mail address that gets the codes for resetting the password.
     public var recovery: RecoveryAddress
-    /// How many recovery codes are left. Nil while the second factor is off.
+    /// How many recovery codes are left, each of which replaces the second factor once. Nil while
+    /// the second factor is off.
     public var recoveryCodesCount: UInt8?
     /// The oldest first.
     public var identities: [OutsideIdentity] = []
@@ -51,8 +53,8 @@ public struct OutsideIdentity: Hashable, Sendable {
     public var id: String { HexDigits.encode(SHA256.hash(external).slice(0..<8)) }
 }
 
-/// An `AccountEvent` that hooks and the user's mailbox are told of. The node that sent the command
-/// also sends this notice.
+/// An `AccountEvent` that is reported to hooks, and to the user by e-mail. The node that sent the
+/// command also sends this notice.
 public struct AccountNotice: Hashable, Sendable {
     public var user: UserID
     public var name: String

@@ -16,8 +16,7 @@ struct RemovalReading: EntryReading {
     let first: SequenceNumber
     let wanted: WantedRemovals
 
-    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
-    /// worker thread does.
+    /// Reading so many entries would hold up the event loop, so a worker thread always does it.
     var isQuick: Bool { false }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

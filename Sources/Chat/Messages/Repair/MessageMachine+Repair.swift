@@ -17,9 +17,11 @@ extension MessageMachine {
         _ change: MembershipChange, to image: ChatImage, into effects: inout [AppliedChange]
     ) -> MessageReply {
         let (chat, before) = (change.chat, membersVersion(of: change.chat))
+        // A group whose rules are too old to name a timeline accepts no repair.
         guard timeline != nil, change.version > 0,
             change.version - min(before, change.version) <= ChatImage.skippedVersionsMaximum
         else { return .refused(.invalidField("version")) }
+        // If the message group lacks the chat, create it first.
         if before == 0 {
             var creation = change
             creation.version = 1
@@ -121,12 +123,15 @@ extension ChatState {
         return steps
     }
 
+    /// Takes back the version that a step of a repair has used, so that the next step can use it
+    /// again. The step's change stays in force.
     fileprivate mutating func forgetLastVersion() {
         changes.removeLast()
         membersVersion -= 1
     }
 
-    /// Jumps to `version`, as if the versions in between had added no entry.
+    /// Jumps to `version`, as if the versions in between had added no entry. `changes` has a `seq`
+    /// for each version, and these all get that of the chat's last entry.
     fileprivate mutating func skip(to version: UInt64) -> MessageReply {
         changes += repeatElement(head, count: Int(version - membersVersion))
         membersVersion = version

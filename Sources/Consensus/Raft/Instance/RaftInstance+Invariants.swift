@@ -2,9 +2,9 @@ import Base
 
 // Rules that hold between any two calls of the instance. One call is a *step*.
 //
-// - Of the log indexes: compacted <= snapshot, compacted <= applied <= commit <= last, and durable
-//   <= last. Applied is below commit only while more committed entries wait to be applied in the
-//   next batch.
+// - Of the log indexes: dropped <= snapshot, dropped <= applied <= commit <= last, and durable
+//   <= last. Dropped is the last entry that compaction has removed. Applied is below commit only
+//   while more committed entries wait to be applied in the next batch.
 // - No entry has a term above the current one.
 // - A leader tracks the progress of each voter, a candidate counts votes, a follower does neither.
 // - A leader voted for itself, and its log has the first entry of its term.

@@ -34,7 +34,8 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// Retries handshakes that waited for a leader or for an entry.
+    /// Retries handshakes that waited for a leader, or for this node to apply the last change that
+    /// the client has seen.
     mutating func tryWaitingHandshakes(into directives: inout [CoordinationServiceDirective]) {
         guard !awaitingState.isEmpty else { return }
         let waiting = awaitingState
@@ -130,6 +131,7 @@ extension CoordinationServiceInstance {
         guard let session = reply.requester?.session else { return }
         switch reply.outcome {
         case .sessionOpened(let timeout), .sessionAttached(let timeout):
+            // An old client that has sent no read-only flag must not get one.
             let response = ConnectResponse(
                 timeoutMilliseconds: timeout, session: session,
                 password: passwords.password(of: session),

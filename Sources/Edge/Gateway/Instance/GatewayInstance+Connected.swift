@@ -8,10 +8,11 @@ import Settings
 // have one of its readers, so each node announces its users to all others. A new session receives
 // entries once all nodes have acknowledged its user. Each announcement has a number, called
 // `change`, and an acknowledgement names that number. A *suspended* session has lost its socket,
-// and waits for its client to return.
+// and waits for its client to return. `gaps` knows which replica groups stream to this node, and
+// which entries a user may have missed.
 extension GatewayInstance {
-    /// A link to another node has opened. Sends it the list of all users here, which must arrive
-    /// before any subscription to a stream.
+    /// A link to another node has opened. Sends that node the list of all users here. The list must
+    /// arrive before this node subscribes to the entries of a group that the other node leads.
     public mutating func peerLinked(
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -189,8 +190,8 @@ extension GatewayInstance {
     /// streams to begin.
     mutating func continueKnown() {
         let known = connected.knownThrough
-        // Some sessions were welcomed before the acknowledgements came. Find out what they have
-        // missed.
+        // A session that has waited too long gets its `welcome` before all nodes have acknowledged
+        // its user. Now that they have, find out which entries it has missed.
         gaps.endUncertain(through: known)
         askForMissed()
         guard gaps.hasMessageStreams, !sessions.waiting.isEmpty else { return }

@@ -6,9 +6,10 @@ import Settings
 // Ends the sessions that a recovery of a replica group makes invalid: their clients may have data
 // that the group has lost, or tokens that are now void.
 extension GatewayInstance {
-    /// The node has learned of a recovery of the group. From now on a revocation from that group
-    /// replaces the user's earlier one, even if its log index is lower. The known revocations stay
-    /// in force.
+    /// The node has learned of a recovery of the group, whose log indexes may have gone back. Of
+    /// each user's revocations, the node keeps only the one with the highest log index. So it now
+    /// forgets the indexes of the known revocations. These stay in force, but any new one replaces
+    /// them.
     public mutating func eraBegan(in group: ReplicaGroupID) {
         // `gaps` knows each membership group's partitions, and returns nil for a message group.
         if let partitions = gaps.accountPartitions(of: group) {

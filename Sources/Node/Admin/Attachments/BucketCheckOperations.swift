@@ -7,6 +7,10 @@ import Placement
 // The calls with which `clusterctl` checks the attachment parts in the S3 bucket, and repairs them.
 // An operation's `next` gets the responses of replica groups. After a request to the bucket, its
 // `start` is called again, with the bucket's answer in `result`.
+//
+// The query `summary` serves here only to learn the group's bucket, so its `dueBy` does not matter.
+// The reply `marked` says that a command has succeeded. The bucket's object `owner` has the id of
+// the only cluster that may change objects under the prefix.
 
 extension AdminOperations {
     /// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next, so each
@@ -174,7 +178,8 @@ struct RepairPart: AdminOperation, ResumedSteps {
         case (_, .bytes(let read)) where part.matches(read):
             return [respond(phase == .readingBack ? .restored : .unchanged)]
         case (.readingObject, _):
-            // The read also fails if the object is longer than any part.
+            // Write the content even if the read has failed. An object that is longer than any part
+            // cannot be read, and must be replaced too.
             if let bytes { return go(to: .writing, .write(key: key, bytes), in: bucket) }
             if case .bytes = found { return [respond(.damaged)] }
             guard found == .missing else { return [AdminDirective(failing: found)] }

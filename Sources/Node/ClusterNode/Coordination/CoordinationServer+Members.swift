@@ -88,7 +88,7 @@ extension CoordinationServer {
         }
     }
 
-    /// Raft has accepted or refused the voters of `list`.
+    /// Raft has accepted or refused the change that makes the participants of `list` the voters.
     mutating func votersChanged(
         _ outcome: ConfigurationChangeOutcome, to list: ServerList,
         for requester: CoordinationRequester, machine: CoordinationMachine?

@@ -9,11 +9,14 @@ import Settings
 ///       ▲          │             │
 ///       └──────────┴─────────────┘ start again
 ///
-/// The call reads facts about users in other groups, sends the command, and waits until other
-/// partitions have applied its consequences, the cross-partition commands that it has caused. It
-/// starts again if the reply refers it to another partition or asks for a retry, after a search for
-/// an existing chat, and after a `LimitReview`, which removes deleted accounts from a list that is
-/// full.
+/// A state machine cannot ask another group. So the call first reads what the command must know of
+/// users in other groups, such as whether they exist or have blocked the sender (`UserFacts`). It
+/// sends these facts with the command, and waits until other partitions have applied the command's
+/// consequences, the cross-partition commands that it has caused.
+///
+/// The call starts again if the reply refers it to another partition or asks for a retry, after a
+/// search for an existing chat, and after a `LimitReview`, which removes deleted accounts from a
+/// list that is full.
 struct CommandCall: Sendable {
     private enum Stage: Sendable {
         case facts
@@ -36,13 +39,15 @@ struct CommandCall: Sendable {
     private var stage = Stage.facts
     /// What the call has learned from other groups, which is sent with the command.
     private var context = CallContext()
-    /// At first the call reads only the facts that the command's first group is likely to lack.
+    /// At first the call reads only the facts about users outside the group to which the command
+    /// goes first, or none if the command seldom needs any. After a referral or a request to retry,
+    /// it reads all.
     private var readsAllFacts = false
     /// The command's reply, which is acted on once the consequences are done.
     private var reply = MembershipReply.recorded
     private var consequences: [Consequence] = []
     private var pause = Duration.milliseconds(1)
-    /// Whether a refusal at a limit leads to a review. A call makes only one.
+    /// Whether a refusal at a limit leads to a `LimitReview`. A call makes at most one review.
     private var mayReview: Bool = true
     /// Whether a step may have changed something, so that a failure must be reported as a timeout.
     private(set) var mayHaveHappened = false
@@ -72,7 +77,8 @@ struct CommandCall: Sendable {
             return follow(shares)
         case .subrequests where isAnswered:
             guard case .reply(let first) = outcomes[0] else { return .finish(outcomes[0]) }
-            // After an erasure, the caller gets the reply to the erasure itself.
+            // `countErasure` only tells the groups of an erasure. The caller gets the earlier
+            // reply, to the erasure itself.
             let whole = command == .partition(.countErasure) ? reply : first.decision
             return .finish(outcomes.first(where: \.isRefusal) ?? .reply(whole))
         case .search(let candidates):
@@ -150,6 +156,8 @@ struct CommandCall: Sendable {
             (context.referral, readsAllFacts) = (referral, true)
             return begin(shares)
         case .partition(.search(let candidates)): return search(candidates, shares)
+        // The reply `again`: facts were missing or outdated, or another call has reserved the
+        // command's unique key, such as an external id.
         case .partition:
             let isFirst = !readsAllFacts
             (context.referral, readsAllFacts, stage) = (nil, true, .facts)

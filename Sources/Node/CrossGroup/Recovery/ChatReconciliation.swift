@@ -16,8 +16,9 @@ import Placement
 /// Every request may be retried.
 package struct ChatReconciliation: Sendable {
     private enum Stage: Sendable {
-        /// Asks only for the message group's timeline, which shows whether a loss needs repair. It
-        /// does so with a survey of no chats.
+        /// Asks only for the message group's timeline, which shows whether a loss needs repair. The
+        /// answer to each `ChatSurvey`, a query for hashes of chats, includes the timeline. So this
+        /// stage sends one that names no chat.
         case timeline
         /// Reads the chats that the message group has.
         case theirs(after: ChatID?)

@@ -25,7 +25,7 @@ struct ShellSettings: Sendable {
     var share: MachineShare
     /// Nil unless a hook, an HTTP endpoint of the operator's, has an `https` address.
     var tls: OpenSSL?
-    /// Nil unless a hook checks messages.
+    /// Nil unless a hook is the app's check, which sees messages before they are stored.
     var curl: Curl?
     /// The credentials of the push providers that are on.
     var push: [PushCredentials] = []
@@ -72,8 +72,8 @@ final class NodeShell {
     /// The thread for splits. Clients wait during a split, so it has its own thread at normal
     /// priority.
     let splitting: ComputeWorker
-    /// The thread that decodes the nodes' reports. Alerts matter most on a busy node, so it too
-    /// waits neither for snapshots nor for an idle processor.
+    /// The thread that decodes the nodes' status reports. Alerts matter most on a busy node, so
+    /// this work too has its own thread at normal priority.
     let diagnosing: ComputeWorker
     var history: HistoryThreads
     private let watchdog: Watchdog
@@ -126,7 +126,8 @@ final class NodeShell {
     var floodBudget = FloodBudget()
     /// Delays the closing of refused connections, to slow their retries.
     var refusals = RefusalPace()
-    /// Makes a busy node pause briefly between iterations, so that input gathers.
+    /// Makes a busy node pause briefly between iterations, so that each iteration handles a larger
+    /// batch of input.
     private var pace = TurnPace()
     /// The id of the last accepted connection. These ids are odd, and those of dialled connections
     /// are even.
@@ -141,7 +142,8 @@ final class NodeShell {
     var nextVitalsReading = Instant(nanoseconds: 0)
     /// The process's figures for operators, such as its memory and CPU time.
     var vitals = NodeVitals()
-    /// The second, by the monotonic clock, in which the last sample was taken.
+    /// The second, by the monotonic clock, in which the node last recorded its measurements for
+    /// monitoring.
     var sampledSecond = Int64.min
 
     /// Opens everything and recovers the node from its data directory. Call it on the first thread,
@@ -290,10 +292,10 @@ final class NodeShell {
         printer.print(ShellObservation.stopped)
     }
 
-    /// Waits until the next iteration has something to do. During a pause of the `TurnPace`, only
-    /// the node's own work goes on, such as what follows a sync.
+    /// Waits until the next iteration has something to do. During a pause of the `TurnPace`, no
+    /// sockets are polled, but the workers' messages are still handled, such as the end of a sync.
     ///
-    /// - Returns: whether a worker's message has interrupted a pause. The poll is not asked then.
+    /// - Returns: whether a worker's message has interrupted a pause. `ready` is empty then.
     private func wait(into ready: inout [EventPoll.Ready]) throws(SystemCallFailure) -> Bool {
         if let end = pace.pauseEnd, waiting.isEmpty, SystemClock.instant() < end {
             ready.removeAll(keepingCapacity: true)
@@ -324,6 +326,7 @@ final class NodeShell {
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         if let checkWorker { _ = try WorkerThread.start(name: "check", checkWorker) }
         for worker in issuers.values { _ = try WorkerThread.start(name: "issuer", worker) }
+        // These threads exchange OAuth authorization codes for tokens.
         for worker in issuers.values.compactMap(\.codes) {
             _ = try WorkerThread.start(name: "codes", worker)
         }
@@ -383,7 +386,7 @@ final class NodeShell {
     }
 
     /// Once a second, starts a measurement of the disk and an inspection of the configuration's
-    /// files.
+    /// files. It also tells the watchdog that the event loop does not hang.
     private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }

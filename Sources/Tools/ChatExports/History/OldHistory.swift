@@ -2,12 +2,14 @@ import Base
 import ChatTypes
 
 /// The people, chats and entries of another messenger's export, in one form for all services. The
-/// service's reader fills it. An *external* id is the id of a person or a chat in that messenger.
+/// service's *reader*, which parses its export, fills it. An *external* id is the id of a person or
+/// a chat in that messenger. The service `lines` is Rookery's own format of JSON lines.
 public final class OldHistory {
     /// The valid times, in milliseconds since 1970. Smaller times lie before 1973, and are more
     /// likely seconds.
     static let times: Range<Int64> = 100_000_000_000..<1 << 48
     private static let messageFilesMaximum = 16
+    /// The longest title or description of a chat.
     private static let textBytesMaximum = 1_024
 
     public let files: ExportFiles
@@ -26,8 +28,8 @@ public final class OldHistory {
     /// The temporary file that holds the entries.
     let spool: EntrySpool
     /// Indexes into `people` and `chats`, by external id.
-    private var personPlaces: [String: Int] = [:]
-    private var chatPlaces: [String: Int] = [:]
+    private var personIndexes: [String: Int] = [:]
+    private var chatIndexes: [String: Int] = [:]
     /// The files that a reader has read, or that are attached to a message.
     var usedPaths: Set<String> = []
 
@@ -46,7 +48,7 @@ public final class OldHistory {
         }
     }
 
-    public func person(_ external: String) -> Person? { personPlaces[external].map { people[$0] } }
+    public func person(_ external: String) -> Person? { personIndexes[external].map { people[$0] } }
 
     /// - Parameter number: the entry's index in the chat, where 0 is the oldest.
     public func entry(_ number: Int, of chat: OldChat) throws(ExportFailure) -> OldEntry {
@@ -104,7 +106,7 @@ public final class OldHistory {
         }
     }
 
-    // MARK: For readers
+    // MARK: For the services' readers
 
     func warn(_ text: String, at origin: Origin) {
         warnings.append("\(origin): \(text.asShownName)")
@@ -113,8 +115,8 @@ public final class OldHistory {
     /// Adds a person. If the person is known, the first description stays, unless it had only the
     /// id.
     func add(_ person: Person) {
-        guard let place = personPlaces[person.external] else {
-            personPlaces[person.external] = people.count
+        guard let place = personIndexes[person.external] else {
+            personIndexes[person.external] = people.count
             return people.append(person)
         }
         let known = people[place]
@@ -125,8 +127,8 @@ public final class OldHistory {
 
     /// Adds a chat, and returns its index in `chats`. A chat that comes in several files is merged.
     func add(_ chat: OldChat) -> Int {
-        guard let place = chatPlaces[chat.external] else {
-            chatPlaces[chat.external] = chats.count
+        guard let place = chatIndexes[chat.external] else {
+            chatIndexes[chat.external] = chats.count
             chats.append(chat)
             return chats.count - 1
         }
@@ -139,7 +141,7 @@ public final class OldHistory {
     }
 
     /// The chat's index in `chats`.
-    func placeOfChat(_ external: String) -> Int? { chatPlaces[external] }
+    func placeOfChat(_ external: String) -> Int? { chatIndexes[external] }
 
     /// Adds an entry. A message with too many files is divided into several messages.
     func add(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
@@ -249,7 +251,8 @@ public final class OldHistory {
         for place in people.indices { people[place].fitToAccount() }
     }
 
-    /// Sorts the chat's entries by time, and decides its members.
+    /// Sorts the chat's entries by time, and decides its members. `chat.places` has the time of
+    /// each entry and its offset in `spool`.
     private func settle(_ chat: inout OldChat) throws(ExportFailure) {
         if zip(chat.places, chat.places.dropFirst()).contains(where: { $0.time > $1.time }) {
             chat.places.sort { $0.time < $1.time }

@@ -5,7 +5,7 @@ import Configuration
 import SystemIO
 
 /// The state of a cluster for a bug report. Everything that the nodes report is filtered by
-/// `BundleFields`.
+/// `BundleFields`, whose lists (`texts`) name the JSON strings that may stay.
 struct SupportBundle {
     /// The nodes that have answered.
     let nodes: [NodeID]

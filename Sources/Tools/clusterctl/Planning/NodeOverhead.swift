@@ -10,9 +10,11 @@ struct NodeOverhead {
     /// A session that has lost its connection can be resumed for this long, and stays in the tables
     /// of sessions meanwhile.
     private static let suspendedSeconds = 120.0
-    /// The bytes of a session in a hash table that has just grown.
+    /// A session takes 4 bytes in a hash table. The plan assumes the worst case, a table that has
+    /// just doubled and is only three eighths full.
     private static let sessionBytes = 11.0
-    /// The record of a closed session takes 32 bytes, and is kept for 11 seconds.
+    /// After a user's socket has closed, each node keeps a record of 32 bytes for 11 seconds,
+    /// during which the user still counts as online.
     private static let closingByteSeconds = 32.0 * 11
 
     let connections: Double
