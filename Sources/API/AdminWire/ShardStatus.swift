@@ -12,7 +12,8 @@ public struct ShardStatus: AdminShape {
     public var chats: UInt64
     /// The entries of all its chats.
     public var entries: UInt64
-    /// How many `client_id`s of messages the group still remembers, to detect duplicates.
+    /// The messages since the last flush. The group has their `client_id`s in memory, to detect
+    /// duplicates.
     public var remembered: UInt64
 
     public init(

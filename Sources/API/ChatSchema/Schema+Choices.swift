@@ -1,8 +1,8 @@
 import Base
 
-// Schemas of values that have one of several forms. A member is a field of a JSON object. Code
-// generators for OpenAPI handle `anyOf` badly, so such a choice is written either as a `oneOf`
-// (`union`) or as one object (`merged`).
+// Schemas of values that have one of several forms. Code generators for OpenAPI handle `anyOf`
+// badly, so such a choice is written either as a `oneOf` (`union`) or as one object (`merged`). A
+// member is a field of a JSON object.
 extension Schema {
     /// A `oneOf`, for frames and events. No value may fit two variants, so each needs its own `op`
     /// or `kind`, or must exclude a member that the other one requires.

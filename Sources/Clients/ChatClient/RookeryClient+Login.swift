@@ -7,8 +7,8 @@ extension RookeryClient {
     /// device's clock does not matter.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
-    /// The most sends that wait for an answer. A node may refuse all of them for its rate limit,
-    /// and by default closes the connection after 60 such refusals in a row.
+    /// The most sends that wait for an answer. A node may refuse all of them for its rate limit. By
+    /// default it closes the connection after 60 refusals in a row, so this stays far below 60.
     private static let sendsOutstandingMaximum = 16
 
     /// Creates an account and logs in. If the account already exists with this password, as it does

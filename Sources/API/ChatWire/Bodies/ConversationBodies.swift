@@ -20,8 +20,8 @@ public struct GroupRequest: Hashable, Sendable {
     /// Only `avatar`, `about`, `posting` and `slowSeconds` take effect in a new group chat.
     public var settings = GroupSettings()
 
-    /// A request with more members is refused with `limit_reached`, whatever the setting
-    /// `chats.membersMaximum` allows.
+    /// A request with more members is refused with `limit_reached`. This is also the highest value
+    /// of the setting `chats.membersMaximum`.
     public static let membersMaximum = 10_000
 
     public init(title: String? = nil, members: [UserID]) {

@@ -128,7 +128,8 @@ extension WelcomesAnswer: JSONBody {
 
 /// The answer to `GET /v1/chats/{id}/group-infos`.
 public struct GroupInfosAnswer: Hashable, Sendable {
-    /// The newest first. A GroupInfo has the same fields as a welcome, so it uses the same type.
+    /// The newest first. This answer has the same fields for a GroupInfo as `WelcomesAnswer` has
+    /// for a welcome, so it uses the same type.
     public var groupInfos: [ReceivedWelcome]
 
     public init(groupInfos: [ReceivedWelcome]) { self.groupInfos = groupInfos }

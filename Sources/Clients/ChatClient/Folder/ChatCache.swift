@@ -89,6 +89,8 @@ struct ChatCache {
 
     // MARK: Fetches
 
+    /// Starts to remember pushed changes. The fetch's answer may be older than they are, so they
+    /// are applied again after it.
     mutating func beginFetch() { reportsDuringFetch = [] }
 
     mutating func endFetch() { reportsDuringFetch = nil }

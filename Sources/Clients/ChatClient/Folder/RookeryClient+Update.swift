@@ -4,7 +4,7 @@ import ClientCore
 // not bring: the rows of the chat list, missed entries, and messages that were changed.
 //
 // `beginFetch` makes the cache remember what is pushed during a fetch, to apply it again after the
-// fetch's answer, which may be older. `ending` is set once the client has ended.
+// fetch's answer. `ending` is set once the client has ended.
 extension RookeryClient {
     /// The least time between two updates. Each fetch opens a connection, so a busy chat must not
     /// cause one for each entry.
@@ -40,6 +40,8 @@ extension RookeryClient {
         saveCache()
     }
 
+    /// Fetches what `cache` lacks from the cluster, in the background, while the client is
+    /// connected.
     func scheduleUpdate() {
         isUpdateDue = true
         guard updateLoop == nil, instance.isConnected else { return }

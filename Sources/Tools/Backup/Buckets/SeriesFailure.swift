@@ -8,8 +8,8 @@ public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case later(TimeName)
     /// Another backup of the cluster has begun.
     case superseded
-    /// No node confirms that this is the only backup that the cluster is running, so it may delete
-    /// no objects.
+    /// No node confirms that this is the only backup that the cluster is running, so this backup
+    /// may not delete any object.
     case unconfirmed
     /// Another process has written a backup into the series that this backup began, or has reserved
     /// that series for its own cluster.

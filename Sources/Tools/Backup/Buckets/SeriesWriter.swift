@@ -18,8 +18,8 @@ public enum BackupStanding: Hashable, Sendable {
 ///
 /// - The manifest is written last, and only if a listing of the folder shows all its files.
 /// - Files are reused only within a series. A cluster *continues* a backup if it once had the state
-///   in that backup. A cluster that does not continue a series' last backup, as after a restore
-///   from an older one, begins a new series.
+///   in that backup. A cluster begins a new series if it does not continue a series' last backup,
+///   or has been restored since.
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }
