@@ -257,7 +257,7 @@ class Replicas(Drill):
             shutil.rmtree(cluster.data(node))
             (cluster.folder / f"image-{node}").rename(cluster.data(node))
         cluster.launch()
-        what = expect_advice(cluster, "replica_damaged", "Do what it says")
+        what = expect_advice(cluster, "replica_damaged", "Do what the message says")
         self.assertIn("recover g0 and then the others from n3", what)
         self.recover_from_third_node()
 
@@ -316,7 +316,7 @@ class Replicas(Drill):
         shutil.rmtree(self.cluster.data(node))
         disk.rename(self.cluster.data(node))
         self.cluster.launch()
-        what = expect_advice(self.cluster, "replica_damaged", "Do what it says")
+        what = expect_advice(self.cluster, "replica_damaged", "Do what the message says")
         self.cluster.stop(node)
         self.cluster.start_node(node, "--keep-log", *re.findall(r"--keep-log (\d+)", what))
         self.expect_green()

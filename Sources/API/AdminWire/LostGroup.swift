@@ -22,8 +22,8 @@ public enum LostGroup {
             return "\(leader.node) leads \(group): nothing to recover"
         }
         if let replica = filled.first(where: { $0.group == group }) {
-            return "\(replica.node) has data of \(group): go on from that, without --backup and"
-                + " --empty"
+            return "\(replica.node) has data of \(group): recover from that replica, with neither"
+                + " --backup nor --empty"
         }
         return filled.first { relatives.contains($0.group) }.map {
             "\($0.node) has data of \($0.group), which has the partitions of \(group) in a split"

@@ -97,10 +97,11 @@ public enum Metric: String, CaseIterable, Sendable {
         case .clientConnections:
             (.gauge, ["home"], "Open sessions, by whether this is their home node.")
         case .connections: (.gauge, [], "Client sockets.")
-        case .reconnects: (.counter, [], "Sessions that began with a cursor or asked to resume.")
+        case .reconnects:
+            (.counter, [], "Sessions of returning clients, which sent a cursor or asked to resume.")
         case .requestsWaiting: (.gauge, [], "Requests without a result yet.")
         case .hookWaiting:
-            (.gauge, ["hook"], "Entries that wait for a hook, in up to 2,048 chats a group.")
+            (.gauge, ["hook"], "Entries that wait for a hook, in up to 2,048 chats per group.")
         case .checks:
             (
                 .counter, ["result"],
@@ -110,12 +111,12 @@ public enum Metric: String, CaseIterable, Sendable {
         case .notifications:
             (
                 .counter, ["provider", "outcome"],
-                "Requests to push services: delivered, dead, rejected, failed."
+                "Requests to push services: delivered, dead (invalid push token), rejected, failed."
             )
         case .notificationsWaiting:
             (
                 .gauge, ["provider"],
-                "Entries whose notifications are still pending, in up to 2,048 chats a group."
+                "Entries whose notifications are still pending, in up to 2,048 chats per group."
             )
         case .groupLeader: (.gauge, ["group"], "1 if this node leads the group.")
         case .elections: (.counter, ["group"], "Elections in which this node was a candidate.")
@@ -141,7 +142,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .bucketColdBytes:
             (.gauge, ["group"], "At the leader, attachments in the bucket.")
         case .bucketWaitingBytes:
-            (.gauge, ["group"], "At the leader, old attachments that have yet to move.")
+            (.gauge, ["group"], "At the leader, old attachments not yet moved to the bucket.")
         case .bucketDeletions:
             (.gauge, ["group"], "At the leader, objects that have yet to be deleted.")
         case .bucketReads:
@@ -154,8 +155,8 @@ public enum Metric: String, CaseIterable, Sendable {
         case .clockOffsetSeconds:
             (
                 .gauge, [],
-                "How far this clock is ahead of the median of itself and the clocks heard in the"
-                    + " last 10 s. Of only two clocks, one stands for the median."
+                "How far this clock is ahead of the median of itself and the other nodes' clocks"
+                    + " heard in the last 10 s. Of only two clocks, one stands for the median."
             )
         case .dropped: (.counter, ["reason"], "Messages of peers that were dropped, by reason.")
         case .buildInfo: (.gauge, ["version", "commit"], "Always 1.")

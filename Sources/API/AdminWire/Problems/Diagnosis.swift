@@ -185,7 +185,7 @@ public struct Diagnosis {
                 on: usual.others.count == 1 ? usual.others.first : nil)
             if name == "push-\(PushProvider.webPush.rawValue)" {
                 found.means =
-                    "Browsers get no notifications from nodes with another key than theirs."
+                    "A browser gets notifications only from nodes with the key it subscribed with."
             }
             return found
         }

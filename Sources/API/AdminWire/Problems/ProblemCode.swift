@@ -106,10 +106,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskFull: "A node rejects writes because its disk has no space or no inodes left."
         case .diskStalled: "Reads or writes on a node's disk do not return."
         case .historyKept:
-            "A node has files of a former replica that the group lacks, or that no leader has released for an hour."
+            "A node still has files of a replica that it no longer runs. The group lacks these files, or for an hour no leader has confirmed that they may be deleted."
         case .historyUnreadable:
             "A history file or an attachment is damaged, and no replica supplies it."
-        case .secretsDiffer: "A node does not accept what another signs with a secret."
+        case .secretsDiffer:
+            "Two nodes have different secrets, so that one does not accept what the other signs."
         case .linkBroken: "Two running nodes have had no working link of their own for 5 s."
         case .nodeUnreported: "A node answers, but sends no report that can be read."
         case .restartBlocked:
@@ -121,7 +122,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A move, a removal or a split has made no progress for a minute. It is critical while a split leaves partitions without a serving group."
         case .filesDiffer:
-            "The nodes' files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
+            "The nodes' configuration files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
         case .groupLarge:
             "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."
@@ -141,23 +142,24 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .certificateEnds:
             "A certificate of a node, of its chain or of an authority is in the last quarter of its validity, and ends within 14 days. It is critical from its end on."
         case .backupOld:
-            "The last complete backup is older than `backup.ageSecondsMaximum`. If a file sets"
-                + " that key, a cluster without any backup counts from its first start."
+            "The last complete backup is older than `backup.ageSecondsMaximum`. If a"
+                + " configuration file sets that key, a cluster without any backup counts from its"
+                + " first start."
         case .clientsRefused:
             "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
         case .checkFailing:
-            "A node's check of a message has failed in the last 10 s, or in the last hour with no answer since."
+            "A node's request to the app's check of messages has failed in the last 10 s, or in the last hour with no answer since."
         case .bucketFailing:
-            "A request to the bucket for old attachments has failed, or found an object missing or wrong, with no success for 10 s. It also appears if a rule expires objects, if copying stands still for a day, or if only some groups use the bucket. It is critical if files that have left the disks are missing, wrong or expiring."
+            "A request to the bucket for old attachments has failed, or found an object missing or wrong, with no success for 10 s. It also appears if a lifecycle rule of the bucket deletes objects, if copying stands still for a day, or if only some groups use the bucket. It is critical if files that have left the disks are missing, wrong or expiring."
         case .hookParked: "A hook has failed for 10 minutes."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
         case .mailFailing:
             "The mail server is out of reach, or has refused a node's last mail in the last hour."
         case .purgeWaits:
-            "A group's time has jumped by over a day: most clocks did, or the group stood still."
+            "A group's time has jumped by over a day, because most clocks did or the group got no commands for that long."
         case .nodeNotice:
-            "A node ignores a limit in its file, has left out an event that a hook refused, or waits for the upgrade of old data."
+            "A node ignores a limit in its configuration file, has left out an event that a hook refused, or waits for the upgrade of old data."
         }
     }
 
@@ -197,7 +199,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A hook's events wait while a node without that hook leads their group, and a key works on some nodes only."
         case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
-            "The node gives up its arcs and leaderships. Load balancers send it no clients."
+            "Other nodes take over its users and lead its groups. Load balancers send it no clients."
         case .diskFullSoon:
             "On a full disk the node rejects writes. Uploads stop earlier."
         case .diskSlow:
@@ -215,7 +217,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .backupOld: "A restore would lose everything since then."
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .checkFailing:
-            "Users' messages wait, or with `onFailure: \"accept\"` are published unchecked."
+            "Users' messages wait, or with `onFailure: \"accept\"` are stored unchecked."
         case .bucketFailing:
             "Downloads of old attachments, backups and exports may fail. Files stay on the disks, and erased ones in the bucket. Messages and uploads go on."
         case .hookParked: "Its events wait, and its notifications are late."
@@ -242,16 +244,16 @@ public enum ProblemCode: String, CaseIterable, Sendable {
                 + " or correct their addresses. Keep their data directories: neither cluster has a"
                 + " copy of the other's data."
         case .badlyPlaced:
-            "Remove the obstacle that it names. The controller then moves the voters by itself."
-        case .singlePoint: "Do what it says, or accept the risk."
+            "Remove the obstacle that the message names. The controller then moves the voters by itself."
+        case .singlePoint: "Do what the message says, or accept the risk."
         case .groupLeaderless:
             "Start a majority of its voters. If their disks are lost, use `clusterctl group"
                 + " recover`."
         case .nodeFenced: "Check that g0 has a leader, then the network between the nodes."
         case .replicaDamaged:
-            "Do what it says, or read the errors in its log. If the other nodes have all its data,"
-                + " stop it, move its data directory away and start it. Keep that directory until a"
-                + " backup into a new folder succeeds."
+            "Do what the message says, or read the errors in the node's log. If the other nodes"
+                + " have all its data, stop it, move its data directory away and start it. Keep"
+                + " that directory until a backup into a new folder succeeds."
         case .replicasDiffer:
             "Stop the node that differs from the majority, move its data directory away and"
                 + " start it. Keep that directory until a backup into a new folder succeeds. Check"
@@ -270,7 +272,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Check the network between them: firewall, tunnel and MTU. The nodes keep dialling."
         case .nodeUnreported: "Check that it runs the same version and has the same admin token."
         case .restartBlocked:
-            "Repair the file that it names, and check it with `clusterctl config check`."
+            "Repair the file that the message names, and check it with `clusterctl config check`."
         case .nodeNotReady: "Check that a membership group has a leader, then read the node's log."
         case .replicaBehind:
             "Wait if the node receives a snapshot. Otherwise check its disk and network."
@@ -278,9 +280,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Wait for the controller, or use `clusterctl group add-learner` and `group"
                 + " promote`."
         case .changeStuck:
-            "Remove the obstacle that it names. The change then goes on by itself. `clusterctl"
-                + " node undrain` ends a removal, and `clusterctl group cancel` a move."
-        case .filesDiffer: "Make the files agree, and restart the nodes whose files changed."
+            "Remove the obstacle that the message names. The change then goes on by itself."
+                + " `clusterctl node undrain` ends a removal, and `clusterctl group cancel` a move."
+        case .filesDiffer:
+            "Make the configuration files agree, and restart the nodes whose files changed."
         case .groupLarge: "Split it at a quiet hour with `clusterctl group split`."
         case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."
         case .diskFullSoon:
@@ -294,7 +297,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clockOff: "Repair the time service of its machine."
         case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."
         case .certificateEnds:
-            "Replace the file that it names. The node reads it within a second."
+            "Replace the file that the message names. The node reads it within a second."
         case .backupOld: "Repair the job that makes backups, or run `clusterctl backup`."
         case .clientsRefused:
             "Solve other problems first. Then raise the limits in `gateway`, or add nodes."
@@ -315,8 +318,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "If the clocks are wrong, set them right. Otherwise run `clusterctl storage purge"
                 + " --accept-time`."
         case .nodeNotice:
-            "Make the file agree with `clusterctl settings`, or repair the hook. Then restart"
-                + " the node. A node that waits names what is missing."
+            "Make the configuration file agree with `clusterctl settings`, or repair the hook."
+                + " Then restart the node. A node that waits names what is missing."
         }
     }
 }

@@ -87,7 +87,7 @@ extension Schema {
     private static let logInOptions: Schema = object(
         "LogInOptions",
         [
-            "device?": id.noting("That of an earlier log-in."),
+            "device?": id.noting("The device id from an earlier log-in, to use it again."),
             "cookie?": flag.noting("Puts the refresh token into a cookie."),
         ])
 

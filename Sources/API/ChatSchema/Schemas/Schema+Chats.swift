@@ -104,7 +104,7 @@ extension Schema {
             "preview?": merged("RowPreview", [entry, object("NoPreview", [:])]).noting(
                 "The message to show, if that is not the newest one. Empty for none."),
             "active?": time.noting("The list is ordered by it."),
-            "recount?": time.noting("When the first counted message expires."),
+            "recount?": time.noting("When an unread message next expires, and the counts change."),
         ])
 
     public static let conversationPage: Schema = object(

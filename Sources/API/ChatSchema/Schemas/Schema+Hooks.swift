@@ -18,7 +18,7 @@ extension Schema {
     /// A request without events finds out which.
     static let hookRequest: Schema = object(
         "HookRequest",
-        ["events": list(hookEvent).noting("Empty in the request that follows a status 410.")])
+        ["events": list(hookEvent).noting("Empty if a node tests the hook after a status 410.")])
 
     private static let hookEvent: Schema = union(
         "HookEvent",

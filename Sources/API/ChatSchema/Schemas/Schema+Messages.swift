@@ -22,7 +22,8 @@ extension Schema {
     private static let ciphertext: Schema = base64(bytesMaximum: Ciphertext.bytesMaximum)
     private static let anyCiphertext: Schema = base64(bytesMaximum: Ciphertext.commitBytesMaximum)
     private static let proposal: Schema = flag.noting("A proposal of MLS. It needs `in_epoch`.")
-    private static let epoch: Schema = number.noting("In an MLS commit: how many came before.")
+    private static let epoch: Schema = number.noting(
+        "Only in an MLS commit: the number of the chat's earlier MLS commits.")
     public static let thread: Schema = number.noting("The `seq` of a thread's first message.")
     public static let threads: Schema = flag.noting("False leaves out the replies of threads.")
 
@@ -56,11 +57,11 @@ extension Schema {
     private static let draft: Schema = object(
         "Draft",
         [
-            "client_id?": clientID.noting("A retry keeps it. Optional over HTTP."),
+            "client_id?": clientID.noting("A retry must send the same id. Optional over HTTP."),
             "seen?": number.noting("The highest `seq` that the device has displayed."),
             "threads?": flag.noting(
                 "With false, `seen` moves only in this entry's thread or the main conversation."),
-            "follows?": clientID.noting("That of your previous message to the chat."),
+            "follows?": clientID.noting("The `client_id` of your previous message to the chat."),
         ])
 
     private static let content: Schema = object(
@@ -70,7 +71,8 @@ extension Schema {
             "sealed?": anyCiphertext.noting(
                 "In place of `text`, `type` and `data` in a sealed chat. Only a commit may have"
                     + " over \(Ciphertext.bytesMaximum) bytes."),
-            "in_epoch?": number.noting("Refuses `sealed` unless the chat has so many commits."),
+            "in_epoch?": number.noting(
+                "`sealed` is refused unless the chat has exactly this number of MLS commits."),
             "data?": anyJSON, "mentions?": list(reference, atMost: MessageDraft.mentionsMaximum),
             "mention_all?": flag,
             "attachments?": attachments,
@@ -129,7 +131,7 @@ extension Schema {
             "expires?": time.noting("Drop the content at this time, also offline."),
             "thread?": thread, "replies?": replies, "sealed?": anyCiphertext, "epoch?": epoch,
             "proposal?": flag, "devices?": deviceChange, "changed?": changed,
-            "more?": flag.noting("This is a preview. A page has the whole entry."),
+            "more?": flag.noting("This is a preview. Fetch the entry to get all of it."),
             "edited?": number.noting("The `seq` of the message's newest edit."),
             "target?": number.noting("The `seq` of the message that this entry changes."),
             "emoji?": text, "on?": flag, "by?": id, "users?": list(id), "role?": role,

@@ -21,7 +21,7 @@ extension Ciphertext {
             guard epoch == nil else { throw .invalidField("epoch", "needs sealed") }
             return nil
         }
-        let rule = "cannot stand beside sealed; encrypt it with the message"
+        let rule = "cannot be given with sealed; encrypt it with the message"
         if try fields.optionalBytes("text")?.isEmpty == false { throw .invalidField("text", rule) }
         if fields.optional("data") != nil { throw .invalidField("data", rule) }
         if fields.optional("type") != nil { throw .invalidField("type", rule) }
@@ -41,7 +41,7 @@ extension Ciphertext {
             if isProposal, inEpoch == nil { throw .invalidField("proposal", "needs in_epoch") }
             return
         }
-        let rule = "cannot stand beside epoch, which makes a commit"
+        let rule = "cannot be given with epoch, which marks an MLS commit"
         if isProposal { throw .invalidField("proposal", rule) }
         if inEpoch != nil { throw .invalidField("in_epoch", rule) }
         let count = welcomes.reduce(bytes.count + (groupInfo?.count ?? 0)) { $0 + $1.bytes.count }

@@ -28,7 +28,7 @@ public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
             "the bucket has a backup of \(name), which is later than this one: check this"
                 + " machine's clock, or use another prefix"
         case .superseded: "another backup of this cluster has begun, which ends this one"
-        case .unconfirmed: "no node confirms that this is the cluster's only backup"
+        case .unconfirmed: "no node confirms that no other backup is running"
         case .taken(let name):
             "another backup has begun the series \(name) at the same time, so no backup was made."
                 + " Run the command again, and give each cluster a prefix of its own"
