@@ -21,7 +21,7 @@ extension Ciphertext {
             guard epoch == nil else { throw .invalidField("epoch", "needs sealed") }
             return nil
         }
-        let rule = "cannot stand beside sealed; encrypt it with the message"
+        let rule = "cannot be given with sealed; encrypt it with the message"
         if try fields.optionalBytes("text")?.isEmpty == false { throw .invalidField("text", rule) }
         if fields.optional("data") != nil { throw .invalidField("data", rule) }
         if fields.optional("type") != nil { throw .invalidField("type", rule) }
@@ -41,7 +41,7 @@ extension Ciphertext {
             if isProposal, inEpoch == nil { throw .invalidField("proposal", "needs in_epoch") }
             return
         }
-        let rule = "cannot stand beside epoch, which makes a commit"
+        let rule = "cannot be given with epoch, which marks an MLS commit"
         if isProposal { throw .invalidField("proposal", rule) }
         if inEpoch != nil { throw .invalidField("in_epoch", rule) }
         let count = welcomes.reduce(bytes.count + (groupInfo?.count ?? 0)) { $0 + $1.bytes.count }
@@ -128,7 +128,8 @@ extension WelcomesAnswer: JSONBody {
 
 /// The answer to `GET /v1/chats/{id}/group-infos`.
 public struct GroupInfosAnswer: Hashable, Sendable {
-    /// The newest first. A GroupInfo has the same fields as a welcome, so it uses the same type.
+    /// The newest first. This answer has the same fields for a GroupInfo as `WelcomesAnswer` has
+    /// for a welcome, so it uses the same type.
     public var groupInfos: [ReceivedWelcome]
 
     public init(groupInfos: [ReceivedWelcome]) { self.groupInfos = groupInfos }
