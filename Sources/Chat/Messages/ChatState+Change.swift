@@ -6,7 +6,7 @@ internal import MessageWire
 // title, the settings, silences, which forbid a member to write until some time, and the deletion.
 // The changes of a chat have the versions 1, 2, 3, ..., and most of them add one entry to its log.
 //
-// `rare` holds fields that few chats need, such as the MLS Welcome messages that are kept for
+// `rare` holds fields that few chats need, such as which entries have MLS Welcome messages for
 // members' devices. `storedRare` is nil while none of those fields is set.
 
 extension ChatState {

@@ -20,8 +20,8 @@ extension ChatState {
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
         for member in mentioned where !excluded.contains(members[member].user) {
             if message.thread == nil {
-                // `authors` has the senders of unread mentions. It is used from format 4 on, and
-                // `recent` is nil before that.
+                // `authors` has the senders of unread mentions. The rules before format 4, under
+                // which `recent` is nil, do not use it here.
                 members[member].main.recordMention(
                     in: message, among: recent == nil ? nil : authors)
             } else {

@@ -106,7 +106,7 @@ extension MessageMachine {
         case .marked(_, _, hasReceipt: false), .receipts, .threadChanged, .deleted: break
         case .answered, .retracted: return 0
         }
-        // Each `break` above leads here, to the slower way that first makes the events as values.
+        // The general, slower path: make the events first, and then encode them.
         var events: [DeliveryEvent] = []
         addEvents(of: change, where: isHere, to: &events)
         for event in events { writer.write(event) }

@@ -77,8 +77,8 @@ public struct MessageMachine: ReplicatedMachine {
     /// Bloom filters of recent client ids, which save most searches of history files for a retry.
     private(set) var recentIDs: RecentClientIDs = RecentClientIDs()
     /// Each client id contains the time at which it was made. No flushed message has an id with a
-    /// later time than this, so a newer id needs no search of history files. It only saves lookups,
-    /// so it is not replicated state.
+    /// later time than this, so a newer id needs no search of history files. This is not replicated
+    /// state.
     private(set) var newestFlushedID = WallTime.zero
     /// The time of the newest entry in any chat.
     private(set) var newestEntryTime = WallTime.distantPast
@@ -296,8 +296,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// The fast path for a message with only a text. Nil unless the message is added: retries and
-    /// refusals take the general path. So does a message that is expired at once, because a purge
-    /// has removed all messages up to a later time. That can happen after the clocks were set back.
+    /// refusals take the general path. So does a message whose time is so old that an earlier purge
+    /// would count it as expired, as after the clocks were set back. Its `Lifetime` must exempt it.
     private mutating func carryOut(
         _ post: PlainPost, into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
@@ -372,8 +372,8 @@ public struct MessageMachine: ReplicatedMachine {
             }
             return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
-            // The command carries many marks. One whose user is not in its chat is ignored, and
-            // makes the reply a refusal. The others are applied all the same.
+            // The command carries many marks. One whose chat is not here, or whose user is no
+            // member, is ignored and makes the reply a refusal. The others are still applied.
             var isRefused = marks.isEmpty
             for mark in marks where !carryOut(mark, knowing: findings, into: &effects) {
                 isRefused = true

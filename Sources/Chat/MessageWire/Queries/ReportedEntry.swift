@@ -9,7 +9,8 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
     /// The `seq` of the reported message, or of one of its edits.
     public var seq: SequenceNumber
     /// Whether the chat is a chat request to the user. For messages that the user got without
-    /// having accepted the chat, the answer also has deleted, expired and replaced texts.
+    /// having accepted the chat, the answer also has deleted, expired and replaced texts, unless
+    /// their purge has begun.
     public var isRequest: Bool
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, isRequest: Bool) {

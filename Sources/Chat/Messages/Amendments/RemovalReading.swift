@@ -16,7 +16,7 @@ struct RemovalReading: EntryReading {
     let first: SequenceNumber
     let wanted: WantedRemovals
 
-    /// Reading so many entries would hold up the event loop, so a worker thread always does it.
+    /// The search can read many entries and would hold up the event loop, so a worker does it.
     var isQuick: Bool { false }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

@@ -4,7 +4,7 @@ internal import MessageWire
 internal import Settings
 
 // A deleted chat keeps its record, and its entries keep their `seq`. Hooks may still have to
-// process the entries, and former members may report the chat to the moderators. Also, after a
+// process the entries, and former members may report its messages as abuse. Also, after a
 // recovery the chats of the message group are compared with those of the membership groups, and
 // that comparison must find that this chat is deleted.
 

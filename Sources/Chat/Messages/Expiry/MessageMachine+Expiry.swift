@@ -101,7 +101,7 @@ extension MessageMachine {
     /// Schedules a purge at `end` for data that the next flush writes, or that no history file
     /// contains.
     mutating func planPurge(at end: WallTime) {
-        // With 0, the purge rewrites the history files of all flushes.
+        // Older rules give 0, with which the purge rewrites all history files.
         let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
         chats.erasures.schedule.record(end: end, inFlush: flush)
     }

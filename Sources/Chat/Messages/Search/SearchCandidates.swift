@@ -35,8 +35,8 @@ struct SearchCandidates {
         }
         listed = Self.joined(ranges)
         let isAmended = chat.history.end.amendments.last > .zero
-        // A message whose edit may match has a range of its own. Only the range from 1, for old
-        // entries without an index, can hide such messages too (see `IndexAnswer`).
+        // A message whose edit may match has a range of one entry. Old entries without an index are
+        // one range that begins at 1, and any of them may have such an edit (`IndexAnswer`).
         edited = isAmended ? Self.joined(ranges.filter { $0.lowerBound == 1 || $0.count == 1 }) : []
     }
 

@@ -51,9 +51,9 @@ extension ChatState {
         let whole = OlderMessages?(main, rules.expiry)
         for member in members.indices where members[member].unreadAfter < newest {
             let (user, read) = (members[member].user, members[member].read)
-            // Both branches must give the same result for the same unread messages, so both sum
-            // them first and then add the sums. The branch can depend on when the group has
-            // flushed, because a flush drops from `recent` the messages that nobody has unread.
+            // Both branches sum the messages first and then add the sums, so that they give the
+            // same result. They must, because the branch can depend on when the group has flushed:
+            // a flush drops from `recent` the messages that are unread for nobody.
             let unread =
                 main.allSatisfy { $0.seq > read && $0.author != user }
                 ? whole : OlderMessages?(main.filter(members[member].hasUnread), rules.expiry)

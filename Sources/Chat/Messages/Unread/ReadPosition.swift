@@ -30,7 +30,7 @@ struct ReadPosition: Sendable {
     /// earlier message.
     ///
     /// - Parameter authors: who wrote the chat's messages with mentions. Nil before cluster format
-    ///   4, and then no earlier mention is spared.
+    ///   4, which keeps only the newest `mentionsMaximum`.
     mutating func recordMention(in message: RecentMessage, among authors: MessageAuthors?) {
         let seq = message.seq
         guard seq > read else { return }

@@ -45,7 +45,7 @@ struct ThreadsReading: EntryReading {
             }
             let (history, seq) = (source.chat.history, source.place.seq)
             let lowest = max(source.chat.first, min(source.cleared, history.head).next)
-            // Applies later edits, deletions and reactions to the stored entries.
+            // Shows each entry as it is now, after edits and deletions.
             var present = PresentEntries(history, from: source.chat.first)
             let shown = try present.amendments.thread(of: seq, load)?.shown(
                 in: history, from: lowest)

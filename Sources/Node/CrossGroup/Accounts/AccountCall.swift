@@ -33,7 +33,7 @@ public import MembershipWire
 ///
 /// While there is only one membership group, no cross-partition command is stored, and a call has
 /// one step. The exception is a command that is refused because a list, such as a user's friends,
-/// is full. The call then removes deleted accounts from that list (see `LimitReview`).
+/// is full. The call then removes deleted accounts from that list and retries (see `LimitReview`).
 public struct AccountCall: Sendable {
     public enum Request: Hashable, Sendable {
         /// Finishes when the command and all its consequences are in force.

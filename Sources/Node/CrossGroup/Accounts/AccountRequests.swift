@@ -212,8 +212,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
             if case .failed(let reason) = response,
                 reason == .undecodable || !open.call.mayHaveHappened
             {
-                // `groupEnded` tells the caller that this node knows the successors, but it does
-                // not yet.
+                // `groupEnded` would promise the caller that this node knows the successors of the
+                // split group, and it does not know them yet.
                 failure = reason == .groupEnded ? .noQuorum : reason
             }
             return end(step.call, with: .failed(failure), for: open.purpose)

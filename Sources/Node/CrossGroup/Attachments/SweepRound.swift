@@ -50,7 +50,7 @@ public struct SweepRound: Sendable {
     /// Call it about once a second, with the time on which the nodes agree.
     ///
     /// - Parameter reached: the time that the clocks of most nodes have reached; nil if too few of
-    ///   them are known. Expired texts are purged by this time, so one wrong clock destroys none.
+    ///   them are known. It decides what has expired, so that one wrong clock destroys no message.
     public mutating func timeDidAdvance(
         to now: Moment, reached: WallTime?, _ replicas: ReplicaSet, _ partitions: PartitionMap,
         _ settings: HistorySettings

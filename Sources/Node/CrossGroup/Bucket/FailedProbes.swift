@@ -5,9 +5,9 @@ import Messages
 /// The signs that the S3 bucket is unhealthy, as the leader of one group has seen them. A probe
 /// reads the object of an attachment part, to see whether the bucket still has it.
 ///
-/// An object's flaw is *definite* if the bucket itself has said that the object is gone, or will
-/// be. It is *confirmed* after two failed reads in a row, and *certain* if both flaws were
-/// definite.
+/// An object's flaw is *definite* if the bucket's answer shows that the object is missing, has
+/// other bytes or will be deleted. It is *confirmed* if two reads in a row find a flaw, and
+/// *certain* if both flaws were definite.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
         /// Nothing has failed.

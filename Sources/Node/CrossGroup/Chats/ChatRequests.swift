@@ -11,9 +11,9 @@ import Settings
 /// Marks, which say how far a member has received or read a chat, are merged and proposed together
 /// after an interval. A user's chat list is put together from the answers of all groups that hold
 /// some of the chats. Each chat is one row of the list, and the row's place is its sort key: the
-/// time of the last activity. A client's cursor has a log index for each group, and the list has
-/// only the rows that changed after it. The user's membership group adds the account's updates
-/// since the cursor, such as chats that the user has left.
+/// time of the last activity, and then the chat's id. A client's cursor has a log index for each
+/// group, and the list has only the rows that changed after it. The user's membership group adds
+/// the account's updates since the cursor, such as chats that the user has left.
 public struct ChatRequests: Sendable {
     /// What `ChatRequests` wants the node to do, in array order.
     public enum Directive: Sendable {

@@ -3,9 +3,9 @@ import ClusterRequests
 import Membership
 import MembershipWire
 
-/// After a recovery, makes one membership group send another one everything again that the receiver
-/// should know from it, such as blocks between their users. Either group may have lost log entries,
-/// so the two may disagree.
+/// After a recovery, two membership groups may disagree, because either may have lost log entries.
+/// So this makes one of them resend all that the other should know from it, such as blocks between
+/// their users.
 ///
 /// The data travels as cross-partition commands, which the `CrossPartitionDispatcher` delivers.
 /// This type goes through the cases of `Stage` in their order. If neither group has lost entries

@@ -105,7 +105,7 @@ struct RevocationList: Sendable {
         (known, epoch, isReadStale) = (.zero, nil, isReading)
     }
 
-    /// An operator has invalidated all tokens, so the new token epoch must be read.
+    /// All tokens were invalidated, so the new token epoch must be read.
     mutating func tokensVoided() { mustRead = true }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
