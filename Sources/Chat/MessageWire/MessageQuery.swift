@@ -220,7 +220,7 @@ extension MessageQuery: ByteCodable {
         case 160:
             // Nesting without a bound would exhaust the stack.
             var ahead = reader
-            try reader.expect(try ahead.read(UInt8.self) != 160, "a key's query in another one")
+            try reader.expect(try ahead.read(UInt8.self) != 160, "a nested byKey query")
             self = .byKey(try reader.read())
         case 161: self = .removals(try reader.read())
         case 190:

@@ -172,14 +172,14 @@ extension AmendmentTree {
             let previous = children.last?.key
             let key = (previous ?? 0) + (try reader.readVarint(upTo: .max - (previous ?? 0)))
             let word = try reader.readVarint()
-            try reader.expect(key != previous && word >> 1 < number, "a child of an index")
+            try reader.expect(key != previous && word >> 1 < number, "a child of a tree node")
             let below = NodePlace(number: number - word >> 1, level: place.level - 1)
-            try reader.expect((word & 1 == 1) == (below.number > base), "a child of an index")
+            try reader.expect((word & 1 == 1) == (below.number > base), "a child of a tree node")
             var child = AmendmentTree(number: below.number)
             if word & 1 == 1 { child = try AmendmentTree(at: below, above: base, from: &reader) }
             child.key = key
             children.append(child)
         }
-        try reader.expect(isLoaded, "a node of an index without children")
+        try reader.expect(isLoaded, "a tree node without children")
     }
 }

@@ -94,6 +94,8 @@ extension ChatState {
             flushed: (findings.target, findings.amendments))
     }
 
+    /// Whether the chat indexes new amendments in an `AmendmentTree`, and not in the list of
+    /// records from before format 3.
     func usesTree(under rules: MessageRules) -> Bool {
         rules.has(.amendmentTrees) || entries.end.amendments.hasTree
     }

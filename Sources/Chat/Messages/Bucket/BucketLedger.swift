@@ -49,6 +49,8 @@ public struct BucketLedger: Sendable {
             position.index.rawValue, seed: UInt64(bitPattern: position.time.milliseconds))
     }
 
+    /// Whether the replicas have begun to fetch the cold parts back, because the bucket is being
+    /// turned off.
     var isReturning: Bool { returnFlush != nil }
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 

@@ -213,7 +213,7 @@ extension MessageMachine {
     func checkBucket() {
         guard let ledger = attachments.bucket else { return }
         let listed = (ledger.local.all + ledger.copied.all).sorted()
-        invariant(listed == attachments.parts { !isCold($0) }, "a local part has no record")
+        invariant(listed == attachments.parts { !isCold($0) }, "the ledger lists an unknown part")
         let wrong = attachments.parts { part in
             ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part)
                 || part.flush > lastFlush.number && !ledger.local.contains(part)

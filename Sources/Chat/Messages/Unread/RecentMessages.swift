@@ -35,6 +35,8 @@ struct RecentMessages: Sendable {
     /// The chat's head at its first command in format 4. Earlier replies count as part of the main
     /// conversation.
     let start: SequenceNumber
+    /// The messages up to here are not in the list. Those that are unread are counted in the
+    /// members' `OlderMessages`.
     private(set) var completeAfter: Border
     /// Where the present batch begins, and how many messages it has.
     private var batchAfter: Border
