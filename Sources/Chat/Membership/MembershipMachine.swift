@@ -76,8 +76,8 @@ public struct MembershipMachine: ReplicatedMachine {
     var pointers = PointerTable()
     var crossPartitionQueue = CrossPartitionQueue()
     var trails = Trails()
-    /// Whether `erasuresCount` has ever risen in a divided group. Snapshots store this, so that the
-    /// count is not 0 in a state that was read from one.
+    /// Whether a divided group has ever been told of an erasure (`countErasure`). Snapshots store
+    /// this, so that `erasuresCount` is not 0 in a state that was read from one.
     var knowsOfErasure = false
     /// For the command that is being applied: what its call has read from other groups, and the
     /// work for which the caller must wait.

@@ -40,8 +40,8 @@ public enum MembershipQuery: Hashable, Sendable {
     case visible([UserID], to: UserID)
     /// Asks which of these users neither send nor get `read` receipts.
     case privateReaders(among: [UserID])
-    /// Like `profiles`, but without `about` and `data`. It is for the users that a list of chats or
-    /// messages names.
+    /// Like `profiles`, but without `about` and `data`. It is for the users that a list names, such
+    /// as the authors of messages.
     case people([UserID])
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])

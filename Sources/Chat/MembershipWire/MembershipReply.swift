@@ -5,6 +5,7 @@ public enum MembershipReply: Hashable, Sendable {
     /// A reply that only an `AppCommand` can get.
     case app(AppReply)
     case registered(UserID)
+    /// The device that `openDevice` has created or relabelled.
     case deviceOpened(DeviceID)
     /// The chat exists, and its message group must apply the change `version` before the caller is
     /// answered. `isNew` is false if an existing chat or member was found.
@@ -16,8 +17,8 @@ public enum MembershipReply: Hashable, Sendable {
     /// The command has succeeded, and has no result.
     case recorded
     case refused(MembershipRefusal)
-    /// `generation` is a number that rises with the device's log-ins. `revokedAt` is the log index
-    /// of the revocation, if the new device has evicted another.
+    /// `generation` is the number by which tokens name the log-in. `revokedAt` is the log index of
+    /// the revocation, if the new device has evicted another.
     case loggedIn(DeviceID, generation: UInt32, revokedAt: LogIndex?)
     /// The next refresh token has this serial number.
     case refreshed(serial: UInt32)

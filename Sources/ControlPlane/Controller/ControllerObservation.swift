@@ -7,7 +7,7 @@ public enum ControllerObservation: Hashable, Sendable {
     case undecodable(ZnodePath, DecodeFailure)
     /// A znode that was `undecodable` can be decoded again.
     case readable(ZnodePath)
-    /// The coordination group has rejected a change that the controller proposed for this reason.
+    /// The coordination group has rejected a change. `Reason` says why the controller proposed it.
     case refused(ControllerChange.Reason, ZooKeeperError)
     /// The node connected and disconnected too often. It gets no more arcs of the ring and no more
     /// replicas until it has stayed connected for `flapDelay`.

@@ -25,6 +25,7 @@ struct DecodedTables: Sendable {
     private(set) var settings: SettingsTable?
     /// The node list. Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
+    /// The running nodes.
     private(set) var members = SortedMap<NodeID, Member>()
     /// The assignments: which nodes should vote in each group, and which should lead.
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()

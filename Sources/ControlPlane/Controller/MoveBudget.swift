@@ -7,7 +7,8 @@ import Settings
 struct MoveBudget {
     /// Whether another necessary move may begin.
     private(set) var allowsMove = true
-    /// Whether a move may begin that only evens out the load of the nodes.
+    /// Whether an optional move may begin: one that evens out the load of the nodes, or spreads a
+    /// group's voters better over zones and hosts.
     private(set) var allowsBalance = true
     private var busy: Set<NodeID> = []
 

@@ -7,8 +7,8 @@ package import Settings
 /// this node belongs to the cluster.
 ///
 /// A node's *record* is its entry in the node list, and stays while the node is down. A node is
-/// *registered* while its process has a session in the coordination group. A *call* is one request
-/// to another node and its answer, and needs no *link*, the lasting connection between two peers.
+/// *registered* while its process has an ephemeral znode in the tree. A *call* is one request to
+/// another node and its answer, and needs no *link*, the lasting connection between two peers.
 ///
 /// The node list is in the tree, but a node needs its peers' addresses to get the tree. So while a
 /// node is not registered or its record is wrong, it calls other nodes with its registration, which

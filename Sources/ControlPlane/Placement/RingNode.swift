@@ -10,7 +10,7 @@ public struct RingNode: Hashable, Sendable {
         case draining
         /// Disconnected, perhaps briefly. It keeps its arcs up to its share but receives no more.
         /// While it has less than its share, no arcs move merely for balance, since they would move
-        /// back when it returns.
+        /// again when it returns.
         case away
         /// Connects and disconnects repeatedly. It is treated like `away`, but does not delay the
         /// moves for balance. If there is no active node, it counts as active.

@@ -102,8 +102,8 @@ extension MembershipMachine {
             }
         case .blocks(let user):
             guard let index = living(user) else { break }
-            // A block still hides the deleted account's old messages, so the user should keep
-            // most of these blocks.
+            // A block still hides the deleted account's old messages, so only a few blocks are
+            // removed.
             for other in listed.filter(deleted.contains).prefix(Self.removalsMaximum) {
                 _ = unblock(index, other, into: &effects)
             }

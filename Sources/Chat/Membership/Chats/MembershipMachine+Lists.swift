@@ -51,7 +51,8 @@ extension MembershipMachine {
         } else if let sender, peer == nil, format.has(.requestNotifications),
             users[index].friends.relations[sender] == .friend
         {
-            // A friend needs no chat request, but is still recorded among the recent senders.
+            // A friend needs no chat request. The addition to the group chat is recorded, so that
+            // the user is notified of it.
             users[index].privacy.recordAddition(by: sender, at: applied.time)
         }
         guard isElsewhere else { return }

@@ -174,7 +174,7 @@ extension MembershipMachine {
     /// disabled accounts rank lowest, then bots, then members who may not write (silenced ones).
     private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
         guard format.has(.heirsByStanding) else { return 0 }
-        // These marks are flags of the member's account, and have nothing to do with reading.
+        // `marks` are flags of the member's account.
         let (user, marks) = (member.user, marks(of: member, in: chats[index]))
         if marks.contains(.disabled) { return -3 }
         if marks.contains(.bot) { return -2 }

@@ -105,7 +105,7 @@ extension MembershipMachine {
         try rest.expect(isDivided, "a successor with all partitions")
         let ids = (try Numbering(&rest, in: partitions), try Numbering(&rest, in: partitions))
         (pointers, crossPartitionQueue, trails, knowsOfErasure) = try rest.readFields()
-        // The snapshot says only whether any account was erased, and not how many.
+        // The snapshot says only whether there was any erasure, and not how many.
         erasuresCount = knowsOfErasure ? 1 : 0
         reader = rest
         return ids

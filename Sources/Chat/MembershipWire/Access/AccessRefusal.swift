@@ -10,7 +10,7 @@ public enum AccessRefusal: Hashable, Sendable {
         case factorIsOn = 3
         /// The second factor (TOTP) cannot be turned on, because no secret was made for it yet.
         case factorNotBegun = 4
-        /// Only a server key may unlink an identity that an app's server or an import has linked.
+        /// A user may not unlink an identity that an app's server or an import has linked.
         case appsIdentity = 5
 
         public var reason: String {

@@ -67,8 +67,8 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
         hasDeclined(at: now) ? .notAllowed : refusalOfRequest
     }
 
-    /// Why the user cannot get one more chat; nil if the user can. `isAsked` says that the chat
-    /// comes from another user, so that it may be a chat request.
+    /// Why the user cannot get one more chat; nil if the user can. `isAsked` says whether the chat
+    /// may be a chat request to this user. It is false for the user who creates the chat.
     public func refusal(asked isAsked: Bool, at now: WallTime) -> MembershipRefusal? {
         if isAsked, needsConsent { return refusalOfRequest(at: now) }
         return marks.contains(.fullOfChats) ? .limitReached : nil

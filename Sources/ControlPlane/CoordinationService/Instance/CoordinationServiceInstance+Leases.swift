@@ -68,8 +68,8 @@ extension CoordinationServiceInstance {
 
     // MARK: The end of an iteration of the event loop
 
-    /// Whether the read barrier that follows the oldest unconfirmed touches is passed, so that
-    /// reads behind it may be served.
+    /// Whether the read barrier that follows the oldest unconfirmed touches is passed, which shows
+    /// that the leader has received them.
     var hasConfirmedTouches: Bool {
         touchRounds.first?.barrier.map { $0 <= barriers.passed } ?? false
     }

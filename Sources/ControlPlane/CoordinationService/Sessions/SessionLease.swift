@@ -4,9 +4,9 @@ import Base
 ///
 /// A client assumes that it holds its locks for two thirds of its timeout after the last byte that
 /// it has received. If a node that is cut off from the leader went on answering, the leader could
-/// expire the session and give a lock to a second client meanwhile. The lease is as long as the
-/// timeout, so a node answers only in its first quarter. With the client's two thirds, that leaves
-/// a twelfth for the network.
+/// expire the session and give a lock to a second client meanwhile. So a node answers only in the
+/// first quarter of the lease, which is as long as the timeout. With the client's two thirds, that
+/// leaves a twelfth for the network.
 ///
 /// For example, the timeout is 12 s, and the last confirmed touch (a report to the leader that the
 /// client was active) was sent at 0 s. The session cannot expire before 12 s. The node answers

@@ -11,9 +11,9 @@ struct SessionPasswords: Sendable {
 
     init(secret: Bytes) { code = HMAC(key: secret) }
 
-    /// Returns the id for a new session: the byte 1, which makes the id positive, and 56
-    /// pseudorandom bits. An id derived from the zxid would be issued again after a restore, and
-    /// its old client would know the password.
+    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. (The ids of local,
+    /// read-only sessions begin with 2.) An id derived from the zxid would be issued again after a
+    /// restore, and its old client would know the password.
     func newSession(for owner: CoordinationOwner, at time: WallTime) -> CoordinationSessionID {
         var writer: ByteWriter = ByteWriter(reserving: 40)
         writer.writeRaw(Bytes("new id  "))

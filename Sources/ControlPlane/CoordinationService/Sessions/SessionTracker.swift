@@ -62,8 +62,7 @@ struct SessionTracker: Sendable {
     }
 
     /// Returns the sessions that have been silent since `takeOver`. A leader that transfers the
-    /// leadership sends them to the next one. Otherwise each transfer would restart their timeouts,
-    /// and a dead client could keep its locks for ever.
+    /// leadership sends them to the next one, so that their timeouts do not restart.
     func silent(at now: Instant) -> [SilentSessions.Session] {
         let all = tracked.sortedKeys().compactMap { key -> SilentSessions.Session? in
             guard let session = tracked[key], let end = session.silentUntil else { return nil }
