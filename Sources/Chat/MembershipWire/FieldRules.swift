@@ -48,7 +48,8 @@ public enum FieldRules {
         case "uses": "must be 1 or more"
         case "expires": "must be in the future"
         case "hook":
-            "must have \(AppBounds.hookNameBytesMaximum) bytes at most, and be at a known report"
+            "must have \(AppBounds.hookNameBytesMaximum) bytes at most, and its position must not"
+                + " be beyond the newest report"
         case "version": "must be that of the chat's oldest change in the outbox"
         // A leader of a newer release may refuse a field that this node does not know.
         default: unknown

@@ -195,7 +195,7 @@ public struct RefusedCommand: Sendable {
                 return
                     "admins of a group may set the expiry, and those who may write in a direct chat"
             case .edit(let edit) where edit.settings.data != nil:
-                return "admins of a group may do this, and in a direct chat data must come alone"
+                return "admins of a group may set data; in a direct chat, set no other field"
             case .edit, .createInvite, .revokeInvite, .unban:
                 return "only admins of a group may do this"
             case .setMember where !command.isByKey: return nil

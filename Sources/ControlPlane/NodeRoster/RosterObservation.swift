@@ -18,7 +18,7 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     /// For the log and for `clusterctl problems`: the text about a node that has created a second
     /// cluster, with the steps to keep either cluster.
     package static func adviceForSecondCluster(nonce: UInt64, caller: NodeID) -> String {
-        "takes no part, since its cluster is new and \(caller) knows it as a node of an older one."
+        "takes no part, since it has created a new cluster but \(caller) lists it in an older one."
             + " Keep the data of \(caller). To return to the older cluster and give up what the new"
             + " one has stored, stop all nodes of the new one and move their data directories away."
             + " To keep the new cluster, stop the older one, and start this node with --keep-log"

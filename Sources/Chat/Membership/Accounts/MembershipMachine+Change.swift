@@ -51,7 +51,7 @@ extension MembershipMachine {
         case .delete: return delete(index, into: &effects)
         case .erase: return erase(index, into: &effects)
         case .requestFriend, .acceptFriend, .declineFriend, .removeFriend:
-            unreachable("the pair decides \(command.change)")
+            unreachable("\(command.change) concerns two users, and was handled above")
         case .block(let other): return block(index, other, into: &effects)
         case .unblock(let other): return unblock(index, other, into: &effects)
         case .setChat(let chat, let change): return set(chat, change, of: index, into: &effects)
