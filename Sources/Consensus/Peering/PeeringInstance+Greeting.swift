@@ -14,8 +14,7 @@ import Base
 ///     open
 ///
 /// The challenge and the proof have the sender's cluster id. A node that learns a missing part of
-/// its own id after that sends the id again when the link opens (`tellID`). `Incarnation(0)` stands
-/// for a peer's process that is not known yet.
+/// its own id after that sends the id again when the link opens (`tellID`).
 ///
 /// The ping and the pong are large, so a link that loses large packets never opens. A node with a
 /// wrong MTU therefore has no links, and stops serving like any node that is cut off. If only one
@@ -41,6 +40,7 @@ extension PeeringInstance {
         let nonce =
             links[index].detour?.nonce ?? PeerNonce(high: random.next(), low: random.next())
         links[index].decoder = PeerFrameDecoder(formats: identity.formats)
+        // The peer's incarnation is 0 until its challenge has arrived.
         links[index].state = .greeting(
             connection,
             PeerLink.Greeting(

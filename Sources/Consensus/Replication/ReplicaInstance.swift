@@ -186,8 +186,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         refuseCommandsIfEnded(into: &directives)
         machine.setQueryTime(max(clock.correction(of: stamped) ?? stamped, clock.time))
-        // Requests stay queued while the leader waits for a log entry that must precede them, such
-        // as one with a new timeline, new rules or a flush. Only some of these hold up queries too.
+        // All requests stay queued while the leader waits for a new timeline, or for rules in a
+        // format that it serves. A new group's first rules and a flush hold up only commands.
         if awaitsTimeline {
             proposeTimeline(clock: clock, at: now, into: &directives)
             return rejectExcess(into: &directives)

@@ -28,7 +28,6 @@ struct ReplicaPulses: Sendable {
 
     /// - Parameter pulse: nil if the replica is gone.
     mutating func set(_ pulse: ReplicaPulse?, of group: ReplicaGroupID) {
-        // `list` adds the group to the array if its second argument is true, and else removes it.
         queued.list(group, pulse?.hasQueued == true)
         if let pulse, let before = pulses.update(group, { exchange(&$0, with: pulse) }) {
             if pulse.nextDeadline != before.nextDeadline {

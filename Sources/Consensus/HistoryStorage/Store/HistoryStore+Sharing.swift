@@ -71,10 +71,9 @@ extension HistoryStore {
         }
     }
 
-    /// Whether a history file that another node has offered is on this disk already, so that
-    /// `group` need not fetch it. A copy counts if another group reads it, or if it is still unread
-    /// (`RunSet.ahead`). Another group's unread copy does not count if `group` has found it
-    /// damaged.
+    /// Whether a history file that `group` is about to fetch is on this disk already. A copy counts
+    /// if another group reads it, or if it is not in use yet (`RunSet.ahead`). Another group's
+    /// unused copy does not count if `group` has found the file damaged.
     func isAtHand(_ run: Run, for group: ReplicaGroupID) -> Bool {
         let isDamaged = groups[group]?.runs.damaged.contains(run) == true
         return groups.contains { id, state in

@@ -22,7 +22,7 @@ struct RunSet: Sendable {
     /// up.
     private(set) var ahead: [Run] = []
     /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
-    /// example because another replica has offered them.
+    /// example because another replica has named them when asked for a missing flush.
     private var confirmed: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none

@@ -53,8 +53,8 @@ public struct PeerSection: Hashable, Sendable {
         case reconfiguration = 22
         /// The leader has refused a `reconfiguration`.
         case reconfigurationRefused = 23
-        /// After a transfer of the leadership, tells the new leader which ZooKeeper sessions have
-        /// been silent for their whole timeout.
+        /// After a transfer of the leadership, tells the new leader from which ZooKeeper sessions
+        /// the previous one has heard nothing in its whole term.
         case silentSessions = 24
         /// A question or an answer about history files.
         case history = 25

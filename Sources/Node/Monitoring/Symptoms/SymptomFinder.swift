@@ -83,8 +83,9 @@ struct SymptomFinder {
         return (seen, lags)
     }
 
-    /// A jump of a group's log time by more than a day may mean that the clocks are wrong, so the
-    /// group purges no expired messages until the operator decides.
+    /// A symptom for each group whose log time has jumped ahead by more than a day. The clocks may
+    /// be wrong, so such a group purges no expired messages until the operator confirms the time,
+    /// or log time is set back.
     private func purgeSymptoms(_ replicas: ReplicaSet) -> [Symptom] {
         replicas.messages.compactMap { replica in
             guard let time = replicas.timeBeforeJump(of: replica.group) else { return nil }
@@ -149,7 +150,7 @@ struct SymptomFinder {
             let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
             var symptom = own(.diskFullSoon, effect + shortage)
             // If other programs have filled the disk, the level becomes `full` only when the log
-            // needs its next segment. So it is critical already if two segments no longer fit.
+            // needs its next segment. So the symptom is critical once two segments no longer fit.
             symptom.isCritical =
                 readings.space?.usableBytes ?? .max < 2 * readings.settings.log.segmentBytes
             symptom.stopsUploads = readings.refusesUploads
