@@ -23,6 +23,6 @@ extension LogDamage: CustomStringConvertible {
     public var description: String {
         let groups = affected.map { "\($0)" }.joined(separator: ", ")
         return "\(file) is damaged at offset \(offset): \(what)"
-            + (affected.isEmpty ? "" : "; new copies of \(groups)")
+            + (affected.isEmpty ? "" : "; the replicas of \(groups) get new ids")
     }
 }

@@ -227,7 +227,7 @@ struct LogReader {
             damage.append(
                 LogDamage(
                     place.file, offset: last.offset,
-                    "not what frame \(found.next) follows, which was acknowledged"))
+                    "the frame does not have the hash that frame \(found.next) records for it"))
         } else {
             damage.append(
                 LogDamage(

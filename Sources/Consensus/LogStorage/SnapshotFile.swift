@@ -148,7 +148,7 @@ public struct SnapshotFile: Hashable, Sendable {
         }
         if let (group, index) = identify(file) {
             guard group == snapshot.group, index == snapshot.index else {
-                throw .damagedSnapshot(file: file, what: "the content of \(snapshot.name)")
+                throw .damagedSnapshot(file: file, what: "it contains \(snapshot.name)")
             }
         }
         return snapshot

@@ -62,7 +62,8 @@ extension WriteAheadLog {
         }
         // Each start begins a new segment, whose number must be below `numbersEnd` too.
         guard newest < LogLimits.numbersEnd - 1 else {
-            throw .damaged(segment: SegmentNames.segment(newest), offset: 0, what: "no next name")
+            throw .damaged(
+                segment: SegmentNames.segment(newest), offset: 0, what: "its number is too high")
         }
         var reader = LogReader(
             identity: identity, settings: settings, formats: formats, newest: newest)

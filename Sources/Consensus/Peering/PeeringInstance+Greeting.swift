@@ -65,7 +65,8 @@ extension PeeringInstance {
         unauthenticated[connection] = newcomer
         let limit = newcomer.challenge == nil ? Self.greetingBytesMaximum : Self.pingedBytesMaximum
         guard newcomer.receivedBytes <= limit else {
-            return reject(connection, .unexpected("a long greeting"), at: moment, into: &directives)
+            let reason = PeerRejection.unexpected("number of bytes in the handshake")
+            return reject(connection, reason, at: moment, into: &directives)
         }
         guard let frame = next else { return }
         // The connection is a call: one question and its answer, which opens no link.

@@ -108,7 +108,7 @@ extension PeerRejection {
                 + " of another cluster, or data from before a restore"
         case .unknownNode(let node): "neither the roster nor the configuration lets \(node) connect"
         case .wrongAddressee(let node):
-            "it wants \(node): compare the nodes' addresses in the configuration files"
+            "it meant to reach \(node): compare the nodes' addresses in the configuration files"
         case .noCommonFormat(let node, let formats, let own)
         where olderPeer != nil && own.contains(.oldestServed):
             "\(node) reads at most format \(formats.upperBound.digits), this node needs \(own.text):"

@@ -137,7 +137,7 @@ extension StepDownReason: CustomStringConvertible {
         case .notAVoter: "no longer a voter"
         case .recovered: "the group is recovered from this replica"
         case .superseded: "the group was recovered from another replica"
-        case .notAllowed: "the node is not registered"
+        case .notAllowed: "the node is not registered, or the cluster's format is too old"
         }
     }
 }

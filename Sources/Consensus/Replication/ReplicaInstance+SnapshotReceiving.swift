@@ -96,7 +96,7 @@ extension ReplicaInstance {
         _ arrival: inout SnapshotState<Machine>.Arrival, into directives: inout [ReplicaDirective]
     ) {
         guard arrival.sum == arrival.checksum else {
-            let failure = DecodeFailure.invalid(what: "a snapshot of another checksum", offset: 0)
+            let failure = DecodeFailure.invalid(what: "snapshot with a wrong checksum", offset: 0)
             return refuse(arrival, failure, into: &directives)
         }
         let restoration = SnapshotRestoration<Machine>(

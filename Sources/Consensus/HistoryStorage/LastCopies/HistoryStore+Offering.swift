@@ -9,6 +9,7 @@ import Settings
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
 extension HistoryStore {
+    /// How far the node has got with offering one orphan's files.
     struct Offering: Sendable {
         /// A leader's answer about a file. `released`: the node may delete it. `wanted`: the leader
         /// lacks it and will fetch it. `retained`: the leader lacks it but cannot use it now, so

@@ -84,7 +84,7 @@ extension HistoryStore {
         for name in runs.map(\.name)
         where name.last.number <= history.flush.number && history.scope.includes(name) {
             let isMissed = holes.contains(where: name.flushes.overlaps)
-            let early = "it was here before the replica had its flushes, so copy it again"
+            let early = "it was here before the replica reached the flushes in it: copy it again"
             guard let reason = history.refusal(of: name) ?? (isMissed ? early : nil) else {
                 continue
             }

@@ -68,7 +68,7 @@ extension RaftInstance {
     }
 
     private func checkTransfer(_ leadership: Leadership) {
-        invariant(pendingTransferTarget == nil, "a leader waits for a successor")
+        invariant(pendingTransferTarget == nil, "a leader still awaits an earlier transfer")
         guard let transfer = leadership.transfer else { return }
         invariant(transfer.target != identity.member, "a leader transfers to itself")
         invariant(

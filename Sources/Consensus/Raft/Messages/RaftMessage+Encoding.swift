@@ -73,7 +73,7 @@ extension RaftMessage: ByteCodable {
             writer.write(answer.hasGroupData)
         case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .append,
             .appendResponse, .heartbeat, .heartbeatResponse:
-            unreachable("\(self) has a form of its own")
+            unreachable("\(self) is not a message about membership")
         }
     }
 
