@@ -42,7 +42,8 @@ public protocol ReplicatedMachine: Sendable {
     /// the state, and changes no answer.
     mutating func serve(_ query: Bytes) -> MachineResponse
 
-    /// Offers the machine the answer of such a job from `serve`, so that the machine can cache it.
+    /// Offers the machine the answer that a worker has computed for a job from `serve`, so that the
+    /// machine can cache it.
     mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
 
     /// An immutable view of the present state. It is cheap to take, because it only holds

@@ -77,7 +77,7 @@ struct HTTPBodyReader: Sendable {
             case .chunkSize, .chunk, .chunkEnd:
                 guard try stepChunk(from: &input) else { return nil }
             case .trailers(var trailers):
-                // Empty the state meanwhile, so that `trailers` is changed without a copy.
+                // Take `trailers` out of `state` meanwhile, so that it is changed without a copy.
                 state = .chunkSize
                 let isComplete = try trailers.read(from: &input)
                 state = .trailers(trailers)

@@ -7,8 +7,8 @@ struct HTTPRequestLine: Sendable {
     let target: HTTPTarget
     let isVersion11: Bool
 
-    /// - Parameter apiPrefix: the prefix of the paths whose queries the server reads. Any other
-    ///   path is treated as a web page, whose query is ignored.
+    /// - Parameter apiPrefix: the prefix of the paths whose query strings the server reads. Any
+    ///   other path is treated as a web page, whose query string is ignored.
     init(parsing line: Bytes, apiPrefix: String) throws(HTTPFailure) {
         let space = UInt8(ascii: " ")
         guard case (let name, let rest?) = line.cut(at: space),

@@ -28,7 +28,7 @@ struct BucketRefusal: CustomStringConvertible {
 
     /// Whether the same request may succeed a moment later.
     var isTransient: Bool {
-        // STS may refuse a valid identity token if it cannot reach the token's issuer.
+        // STS may answer "InvalidIdentityToken" to a valid token if it cannot reach its issuer.
         let codes = [
             "RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch", "BadDigest",
             "IDPCommunicationError", "Throttling", "ConditionalRequestConflict",

@@ -1,7 +1,7 @@
 import Base
 
-/// Tells which objects a bucket's lifecycle rules delete in their current version, and not only in
-/// versions that were overwritten or deleted (noncurrent ones).
+/// Tells whether a bucket's lifecycle rules delete the current version of an object. Its other
+/// versions, which were overwritten or deleted, are called noncurrent.
 ///
 /// A server announces the deletion of an object in `x-amz-expiration`. Until 2026, Ceph did so also
 /// for a rule that deletes only noncurrent versions. Rookery's manual advises such a rule, and it

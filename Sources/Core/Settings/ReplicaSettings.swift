@@ -28,7 +28,8 @@ public struct ReplicaSettings: Sendable {
     public init() {
         // The leader answers proposals and reads, so followers need not learn of commits at once.
         raft.commitNoticeDelay = .milliseconds(25)
-        // A voter that restarts from an old copy of its disk must not lead the same terms again.
+        // A voter may have restarted from an old copy of its disk. Its first campaign skips terms,
+        // so that it does not lead the same term twice.
         raft.termsSkippedMaximum = 100_000
     }
 }

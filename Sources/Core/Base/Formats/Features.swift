@@ -186,9 +186,9 @@ extension Feature {
     /// same number in another history. A purged history file names the stamp of its purge. Before,
     /// the group kept only its last stamp.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
-    /// After a membership group's recovery, the other groups also send it again who has blocked
-    /// whom in the direct chats that it stores. Before, the group could lose a block for good if
-    /// the chat was created before a split.
+    /// After a membership group's recovery, the other groups send it the blocks between users again
+    /// for all direct chats that it stores. Before, the group could lose a block for good if the
+    /// chat was created before a split.
     @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
     /// The marks from several API calls can share one command. If one of them came from a user who
     /// is not a member, a leader of an older release would not report that, and the call would

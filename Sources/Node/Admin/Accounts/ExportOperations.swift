@@ -73,8 +73,8 @@ struct ListUserEntries: AdminOperation {
             }
             let query = MessageQuery.authored(AuthoredEntries(of: input.user, after: place))
             return .ask(.groupQuery(query, share.group))
-        // This node's map is outdated: it still names the group that has answered that it has
-        // ended, or the cursor comes from a node that knows of a later split (`ahead`).
+        // This node has not heard of a split yet. Either its map still names the group that was
+        // just asked and has ended, or the cursor comes from a node with a newer map (`ahead`).
         case .within, .ahead:
             return .respond(.refusal(503, "not_ready", "a group was just split: ask again"))
         }

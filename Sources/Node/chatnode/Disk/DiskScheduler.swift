@@ -126,7 +126,7 @@ struct DiskScheduler: ~Copyable {
 }
 
 extension StorageDirective {
-    /// Whether it takes no longer than one sync. `create` fills a whole file with zeros.
+    /// Whether it takes no longer than one sync. `create` may fill a whole file with zeros.
     fileprivate var isQuick: Bool {
         if case .create = self { false } else { true }
     }

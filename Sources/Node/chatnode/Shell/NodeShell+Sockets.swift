@@ -32,10 +32,10 @@ extension NodeShell {
         if item.isReadable || item.isBroken { read(peer: connection) }
     }
 
-    /// Reads from a peer. While clients wait to be read, loop iterations are long. With only one
-    /// read in each, a peer's messages would pile up, and its heartbeats would be late. So this
-    /// reads on while the buffer comes back full, until the peers have had as much time as the
-    /// clients get.
+    /// Reads from a peer. While clients wait to be read, they use their full time in each loop
+    /// iteration. With only one read in each, a peer's messages would pile up, and its heartbeats
+    /// would be late. So this reads on while the buffer comes back full, until the peers have had
+    /// as much time as the clients get.
     private func read(peer: ShellConnection) {
         while read(peer) == buffer.capacity, peer.phase == .open, !waiting.isEmpty {
             let now = SystemClock.instant()
@@ -221,7 +221,8 @@ extension NodeShell {
         guard let connection = connections[id] else { return }
         if connection.phase == .connecting { drop(connection) }
         guard connection.phase == .open else { return }
-        // To close a peer or a ZooKeeper client without ever answering is to refuse it.
+        // Closing a peer or a ZooKeeper client that was never answered is a refusal. Delay it, so
+        // that the other side cannot come back at once.
         if connection.isUnwelcome, let end = delayOfRefusal() {
             counts.change(connection.port, of: connection.host, by: -1)
             return hold(connection, until: end)
