@@ -262,7 +262,7 @@ class Buckets(unittest.TestCase):
         for cause, answer in [
             ("the bucket is full (507 StorageFull: No & no.)", refusal(507, "StorageFull")),
             ("the object is archived", refusal(403, "InvalidObjectState")),
-            ("refuses this to these keys", refusal(403, "AccessDenied")),
+            ("keys have no permission", refusal(403, "AccessDenied")),
             ("does not list", (200, b"")),
         ]:
             self.cluster.post(self.anna, self.chat, 10)

@@ -51,7 +51,7 @@ public struct MachineLimits: Hashable, Sendable {
             "coordination.treeBytesMaximum", \.treeBytesMaximum, 1_000...1_099_511_627_776,
             of: "bytes",
             "Bytes of all paths, data and ACLs of the coordination tree, which each node keeps in"
-                + " memory. Then clients can only delete."),
+                + " memory. At the limit, clients can only delete."),
         MachineLimit(
             "coordination.znodesMaximum", \.znodesMaximum, 10...1_000_000_000, of: "znodes",
             "Znodes of the coordination tree."),
@@ -64,16 +64,16 @@ public struct MachineLimits: Hashable, Sendable {
         MachineLimit(
             "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
             since: Feature.threadReadPositions.format,
-            "In one chat, a member has read positions in so many threads chosen by a call or a"
-                + " mention, and in as many others. Beyond that, the oldest no longer counts as"
-                + " unread."),
+            "In one chat, a member has read positions in this many threads that the member has"
+                + " followed, unfollowed or been mentioned in, and in as many others. Beyond that,"
+                + " the oldest no longer counts as unread."),
     ]
 
     public static let retention: MachineLimit = MachineLimit(
         "chats.retentionSeconds", \.retentionSeconds, 0...Int64(Limits.lifetimeSecondsMaximum),
         of: "seconds", since: Feature.expiry.format,
-        "All messages and their files expire at this age, also earlier ones; 0 keeps them. The next"
-            + " purge destroys them.")
+        "All messages and their files expire at this age, including existing ones; 0 keeps them."
+            + " The next purge destroys them.")
 
     /// The limits that a cluster of this format has.
     public static func all(in format: ClusterFormat) -> [MachineLimit] {

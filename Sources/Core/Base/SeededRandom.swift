@@ -29,7 +29,7 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
     ///
     /// - Precondition: `bound > 0`.
     public mutating func below(_ bound: UInt64) -> UInt64 {
-        invariant(bound > 0, "a number below 0")
+        invariant(bound > 0, "the upper bound of a random number is 0")
         return next(upperBound: bound)
     }
 

@@ -68,9 +68,9 @@ struct BucketRefusal: CustomStringConvertible {
             "the server wants the bucket in the host name: put {bucket} into AWS_ENDPOINT_URL"
         case (300..<400, _), (_, "AuthorizationHeaderMalformed"):
             "the bucket is elsewhere: check AWS_ENDPOINT_URL and AWS_REGION"
-        case (401, _), (403, _): "the server refuses this to these keys"
+        case (401, _), (403, _): "the access keys have no permission for this"
         case (500..., _): "the server fails"
-        case (_, nil), (_, "NoSuchKey"): "this is no answer of S3: check AWS_ENDPOINT_URL"
+        case (_, nil), (_, "NoSuchKey"): "the answer does not look like S3: check AWS_ENDPOINT_URL"
         default: "the server refuses"
         }
     }

@@ -46,7 +46,7 @@ public struct AdminAnswer: Error, Sendable {
         case .membership(.refused(.limitReached)):
             (409, "limit_reached", RefusedCommand.sizeLimit.description)
         case .message(.refused(.notAllowed)):
-            (409, "change_running", "another order has reached a group first")
+            (409, "change_running", "a conflicting command has reached a message group first")
         case .membership(let reply): (500, "internal", "unexpected: \(reply)")
         case .found(let found): (500, "internal", "unexpected: \(found)")
         case .message, .page, .list, .treeIndex: (500, "internal", "unexpected type of answer")

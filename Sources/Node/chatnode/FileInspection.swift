@@ -145,7 +145,9 @@ public struct FileInspection: Sendable {
             found.append("names the cluster \(next.cluster), but its name is \(running.cluster)")
         }
         if running.nodesCountMinimum > 1, next.requiresTLS(on: .peer), running.tls == nil {
-            found.append("requires TLS of peers, but they run without it: leave out required first")
+            found.append(
+                "requires TLS of peers, but they run without it: first restart each node with the"
+                    + " section tls, but without \"required\"")
         }
         if running.nodesCountMinimum > 1, running.requiresTLS(on: .peer), next.tls == nil {
             found.append("has no section tls, but the running nodes require TLS of their peers")

@@ -54,11 +54,11 @@ public enum WebSocketHandshake {
             return refusal(426, "only WebSocket connections are accepted", ("Upgrade", "websocket"))
         }
         guard values("Sec-WebSocket-Version") == ["13"] else {
-            return refusal(426, "WebSocket version", ("Sec-WebSocket-Version", "13"))
+            return refusal(426, "the WebSocket version must be 13", ("Sec-WebSocket-Version", "13"))
         }
         let keys = values("Sec-WebSocket-Key")
         guard keys.count == 1, let accept = keys.first.flatMap(acceptKey(for:)) else {
-            return .refused(status: 400, what: "Sec-WebSocket-Key", fields: [])
+            return .refused(status: 400, what: "missing or invalid Sec-WebSocket-Key", fields: [])
         }
         let offered = words(in: values("Sec-WebSocket-Protocol"))
         let subprotocol = offered.first { subprotocols.contains($0) }

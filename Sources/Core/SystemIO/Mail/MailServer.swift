@@ -66,7 +66,7 @@ public struct MailServer: Sendable {
         // A space, a line break or an angle bracket would let an address inject text into SMTP's
         // commands.
         guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
-            throw Failure(reason: "an address would end its command of SMTP", isFinal: true)
+            throw Failure(reason: "an address has a forbidden character", isFinal: true)
         }
         let secrets = (logIn?.secrets ?? []) + [Bytes(recipient), Bytes(secret)]
         do throws(Failure) {

@@ -94,7 +94,7 @@ struct ListUserEntries: AdminOperation {
             let entries = page.entries.map { String(decoding: $0.document.array, as: UTF8.self) }
             return [respond(EntriesPage(entries, next: next))]
         case .page(.refused(.unreadable)):
-            let message = "a run of \(group) cannot be read: see \"clusterctl storage\""
+            let message = "a history file of \(group) cannot be read: see \"clusterctl storage\""
             return [.respond(.refusal(503, EntriesPage.unreadableCode, message))]
         default: return nil
         }

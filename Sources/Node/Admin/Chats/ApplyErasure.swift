@@ -115,7 +115,7 @@ private struct DeleteMessage: AdminSteps {
             .message(.refused(.targetMissing)):
             return [tryNextDeleter()]
         case .page(.refused(.unreadable)), .message(.refused(.unreadable)):
-            return [.result(.failed, "no replica has an intact run with this message")]
+            return [.result(.failed, "no replica has an intact history file with this message")]
         default: return nil
         }
     }

@@ -75,7 +75,7 @@ public struct RebuildPlan: Sendable {
         guard let holes = runs.holes(through: image.flush, in: scope),
             holes.isEmpty || saved?.lacksRuns == true
         else {
-            return "the runs are not those that the state of \(group) needs"
+            return "the history files are not those that the state of \(group) needs"
         }
         return nil
     }

@@ -67,7 +67,7 @@ public enum ShellFailure: Error, CustomStringConvertible {
                 + " start the version of chatnode that wrote it: \(failure)"
         case .otherLineage(let file, let reason):
             "cannot use \(folder.path(of: file.text)): \(reason). All files stay as they are: move"
-                + " away the runs that came from another history, and keep them"
+                + " away the history files that came from another history, and keep them"
         case .noSpace(let free, let needed):
             "a new log needs \(needed) bytes with its reserve, and the disk of \(folder.path) has"
                 + " \(free): make space, or lower log.segmentBytes"

@@ -59,7 +59,7 @@ final class CodeWorker: ThreadBody {
                     proxy: proxy)
             pool = transfers
             guard transfers.count < Self.exchangesMaximum else {
-                return end(work, .unavailable(reason: "\(transfers.count) codes wait for it"))
+                return end(work, .unavailable(reason: "\(transfers.count) exchanges are running"))
             }
             transfers.start(endpoint.transfer(for: exchange, id: .init(rawValue: work.rawValue)))
         } catch {

@@ -22,7 +22,7 @@ public struct HookCall: Sendable {
     public var timeout: Duration = .seconds(15)
 
     public init(to address: HookAddress, trusting trust: TLSTrust?, proxy: HTTPProxy?) {
-        invariant(address.usesTLS == (trust != nil), "https needs authorities, http none")
+        invariant(address.usesTLS == (trust != nil), "only https has, and needs, trusted CAs")
         self.address = address
         self.trust = trust
         self.proxy = proxy
