@@ -51,8 +51,8 @@ extension Operation {
 /// endpoint of their own, conform only to this protocol.
 public protocol RunningOperation: Sendable {
     /// Whether the caller has only acted for themselves, as when a member leaves a chat. A user's
-    /// call is then left out of the audit log, even if its endpoint has `audit: .always`. The
-    /// gateway reads this when the operation ends.
+    /// call is then left out of the audit log, even if its endpoint has `audit: .always`.
+    /// `AuditedOperation` reads this when the operation ends.
     var isOwnAffair: Bool { get }
     mutating func start() -> Step
     /// Returns nil for a failure, a refusal or an unexpected answer, which all operations report in

@@ -14,8 +14,8 @@ enum PendingOperation: Sendable {
     /// A log-in through an identity provider, which waits for a worker thread to check a token's
     /// signature or to exchange an authorization code.
     indirect case signature(any RunningOperation, RequestContext)
-    /// A one-time code or a security notice for a user, which waits for the answer of a webhook or
-    /// of the mail server.
+    /// A security notice for a user, or a code that resets a password or confirms an address. It
+    /// waits for the answer of a webhook or of the mail server.
     indirect case notice(NoticeQueue.Notice)
     /// An ordinary message. It needs no `RunningOperation`, only the context for the answer.
     case post(RequestContext, since: Instant)

@@ -210,7 +210,7 @@ package struct HookQueue: Sendable {
     /// Keeps only the events of these readers. The other readers have ended.
     mutating func keep(_ readers: [HookReaderID], at now: Instant) {
         giveBack(at: now) { id, _ in !readers.contains(id.reader) }
-        // The events of those readers may have caused the route's failures, so forget the failures.
+        // Forget the route's failures, because the events of the ended readers may be their cause.
         retries.unpark()
     }
 

@@ -26,7 +26,6 @@ extension PushNotice {
             message.addOptionalFields(to: &members)
         case .invitation(let invitation): members = invitation.members(for: user)
         case .read(let chat, let seq):
-            // The user has read the chat, which changes what is unread.
             members = [
                 "kind": "unread", "user": .text(user.digits), "chat": .text(chat.digits),
                 "read": .count(seq.rawValue),

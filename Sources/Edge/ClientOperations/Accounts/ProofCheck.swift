@@ -53,7 +53,7 @@ struct ProofCheck: Sendable {
         guard isRight else { return verifyNext() }
         isDone = true
         if case .logIn(let id, _, let isStrict) = caller {
-            // The mark lets the membership group notice if the password has changed meanwhile.
+            // `PasswordMark` lets the membership group notice if the password has changed since.
             let proof = PasswordProof(PasswordMark(account.hash), code: code)
             caller = .logIn(id, proof, isStrict: isStrict)
         }

@@ -52,9 +52,9 @@ extension ConversationHead {
 }
 
 extension ChatHead {
-    /// Whether the user has accepted a chat request by writing in the chat or reading the group
-    /// chat, but the membership group still has the request as open. A leader's crash can keep the
-    /// membership group from being told.
+    /// Whether the user has accepted a chat request, but the membership group still has it as open.
+    /// A user accepts by writing in the chat or, in a group chat, by reading. A leader's crash can
+    /// keep the membership group from being told.
     func hasLostAcceptance(_ settings: ChatSettings) -> Bool {
         settings.request?.isDeclined == false && details?.hasAnswered == true
     }

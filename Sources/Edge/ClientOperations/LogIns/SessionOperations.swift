@@ -60,7 +60,7 @@ struct OpenSession: Operation {
     mutating func next(_ result: OperationWorkResult) -> Step? {
         guard case .verified(let isRight) = result else { return nil }
         guard isRight, let account else { return verifyNext() }
-        // The mark identifies the checked hash, so the group can tell if the password has changed.
+        // `PasswordMark` lets the membership group notice if the password has changed since.
         let proof = PasswordProof(
             PasswordMark(account.hash), code: request.otp.flatMap(OneTimeCode.init(typed:)))
         return .ask(.decide(.access(.logIn(account.user, request.device, proof, terms))))

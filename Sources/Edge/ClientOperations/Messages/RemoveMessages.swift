@@ -49,7 +49,7 @@ struct RemoveMessages: Operation {
     func start() -> Step { .makeSecret }
 
     /// Takes the random bits that `.makeSecret` has asked for, and asks the chat what to remove.
-    /// The bits have nothing to do with invites here.
+    /// Their type is named after invites, which use them too.
     mutating func next(_ secret: InviteSecret) -> Step? {
         random = (secret.high, secret.low)
         return reader.ask(.removals(wanted), about: wanted.chat)

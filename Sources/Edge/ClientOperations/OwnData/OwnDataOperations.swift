@@ -49,8 +49,8 @@ struct PutSettings: Operation {
         }
     }
 
-    /// The fields that have no effect: `until_message` needs `archived` in the same request, and
-    /// can be true only if that is.
+    /// `until_message` has no effect without `archived` in the same request, or if it is true while
+    /// `archived` is false.
     static func unavailableFields(for request: OperationRequest) -> [String] {
         let flag = request.body["until_message"]?.bool
         guard let archives = request.body["archived"]?.bool, let flag else {

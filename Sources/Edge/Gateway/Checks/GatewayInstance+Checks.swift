@@ -13,7 +13,8 @@ extension GatewayInstance {
 
     /// Hands the post to `MessageChecks`. Returns false if the caller must post it without a check.
     mutating func check(_ post: Post, for context: RequestContext) -> Bool {
-        // The messages that a server key sends as its own bot are not checked.
+        // A server key's messages are not checked. This test is for a key's session. Its HTTP calls
+        // skip the check by `Step.postByKey`.
         guard connections[context.connection]?.identity.ownKey == nil else { return false }
         guard let wanted = checks.begin(post, for: context) else { return false }
         carryOut(wanted)

@@ -34,7 +34,8 @@ extension GatewayInstance {
             guard let position = mark.read ?? mark.threadRead else { return }
             // A mark that has moved the read position shows that a person is using its session.
             recordMove(of: mark.user, in: mark.chat, to: position)
-            // When the user later catches up, an older read position must not follow this one.
+            // A query for what the user has missed may bring an older read position, which must not
+            // be pushed after this one.
             gaps.recordMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }
             let threadRead = mark.threads == .likeRead ? read : nil

@@ -55,8 +55,8 @@ extension GatewayInstance {
         let call = exchanges.update(connection) {
             $0.repeatedCall(at: time, revocations: revocations)
         }
-        // There is a call if the request has the same head as the previous one, and no token was
-        // revoked since. It then needs no routing and no check of its token.
+        // The request has the same head as the previous one, its token has not expired, and no
+        // token was revoked since. So it needs no routing and no check of its token.
         if let call = call ?? nil {
             if let result = start(call, request.body, for: context) {
                 answer(exchange, result, on: connection)

@@ -239,7 +239,7 @@ extension GatewayInstance {
     /// Answers a request, then continues with those that waited for it.
     mutating func finish(_ context: RequestContext, _ result: OperationResult) {
         // The refusal of a call that revokes tokens waits until all nodes know of earlier
-        // revocations, because the call may be a retry whose first attempt has revoked them.
+        // revocations. The call may be a retry whose first attempt has revoked the tokens.
         if context.revokes != nil, case .refused(let report) = result,
             holdBack(report, for: context)
         {

@@ -15,7 +15,7 @@ import MembershipWire
 /// him after 10 to 11 s that she is offline, and when she was last seen.
 ///
 /// This type also remembers which nodes wait for a user's answer to a WebSocket ping. Such a ping
-/// is a *probe*: it tests whether the user is really still connected, which decides whether the
+/// is a *probe*: it tests whether the user is still at the device, which decides whether the
 /// user gets a push notification.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()

@@ -47,8 +47,8 @@ extension SessionChange: ByteCodable {
 /// larger than `smallClusterNodesMaximum` do that.
 struct SessionChangeBatch: Sendable {
     private static let delayMinimum: Duration = .milliseconds(25)
-    /// A batch that is not full waits at least this long for each peer. Every peer gets the batch,
-    /// so such batches cost a node at most 2,000 messages a second.
+    /// A batch that is not full waits at least this time multiplied by the number of peers. Every
+    /// peer gets the batch, so such batches cost a node at most 2,000 messages a second.
     private static let microsecondsPerPeer = 500
     private static let changesMaximum = 1_024
 
