@@ -70,7 +70,7 @@ public enum HookObservation: Hashable, Sendable {
             .info("push.recovered", "\(name) takes notifications again", .hook(name)).oncePerMinute
         case .tokenRemoved(let user, let device):
             .info(
-                "push.token_removed", "\(name) calls the push token of \(device) of \(user) dead",
+                "push.token_removed", "\(name) reports an invalid push token: \(device) of \(user)",
                 .hook(name)
             ).oncePerMinute
         }

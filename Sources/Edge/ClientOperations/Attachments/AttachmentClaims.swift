@@ -65,7 +65,7 @@ struct AttachmentClaims: Sendable {
         unseen = id
         let report: ErrorReport =
             place.isPicture
-            ? .invalidField("avatar", "\(id.text) is no complete upload of this user")
+            ? .invalidField("avatar", "\(id.text) is not a complete upload of this user")
             : ErrorReport(MessageRefusal.attachmentUnseen(id))
         return .end(.refused(report))
     }

@@ -66,7 +66,7 @@ extension ErrorReport {
             (field, version) = ("in_epoch", count)
         case .attachmentUnseen(let id):
             self = .invalidField(
-                "attachments", "\(id.text) is no complete upload that this user may attach here")
+                "attachments", "\(id.text) is not a complete upload that this user may attach here")
         case .attachmentMissing: self.init(.notFound, "attachment not found")
         // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
@@ -95,12 +95,12 @@ extension ErrorReport {
         case "thread":
             "must be the seq of a message that the caller can read, and neither a reply in a thread"
                 + " nor a commit or a proposal; a deleted or expired message begins no thread"
-        case "text": "cannot go into a sealed chat, which takes only sealed"
+        case "text": "cannot go into a sealed chat, which takes only the field sealed"
         case "sealed": "needs a group that was created with sealed: true"
         case "epoch":
-            "makes a commit, which is no edit and has no thread, reply_to or mentions, and"
-                + " attachments only beside welcomes or group_info"
-        case "proposal": "is no edit, and has no thread, reply_to, mentions or attachments"
+            "makes an MLS commit, which cannot be an edit or have thread, reply_to or mentions,"
+                + " and can have attachments only with welcomes or group_info"
+        case "proposal": "cannot be an edit or have thread, reply_to, mentions or attachments"
         case "welcomes": "must be for members of the chat; add them first"
         case "seq": "must not be a commit or a proposal"
         case "on": "changes nothing"
@@ -192,7 +192,7 @@ extension ErrorReport {
         case .notReady:
             self.init(.notReady, "the server is starting", afterMilliseconds: 500)
         case .groupEnded:
-            self.init(.notReady, "a group of chats was just split", afterMilliseconds: 50)
+            self.init(.notReady, "a replica group was just split", afterMilliseconds: 50)
         }
     }
 

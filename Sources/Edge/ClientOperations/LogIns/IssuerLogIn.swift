@@ -53,7 +53,7 @@ struct IssuerLogIn: RunningOperation {
     ) throws(ErrorReport) {
         guard let issuer = issuers.first(where: { $0.name == code.issuer }),
             issuer.web?.exchangesCodes == true
-        else { throw .invalidField("issuer", "must be the name of a provider that has exchange") }
+        else { throw .invalidField("issuer", "must be one whose codes the server exchanges") }
         state = .exchanging(code, issuer)
         (self.use, beganWithCode) = (use, true)
         (now, isStrict) = (request.time, request.isStrict)
@@ -135,7 +135,7 @@ struct IssuerLogIn: RunningOperation {
             let message = "the issuer \(issuer.name) gives no ID token for it: \(reason)"
             return .end(.refused(ErrorReport(.wrongCredentials, in: "code", message)))
         case .unavailable(let reason):
-            return Self.notReady("the issuer \(issuer.name) cannot take the code now: \(reason)")
+            return Self.notReady("the issuer \(issuer.name) cannot redeem the code now: \(reason)")
         }
     }
 

@@ -29,7 +29,7 @@ struct BeginPolling: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let hello = try request.body(PollHello.self).hello
         guard hello.resume != .malformed else {
-            throw .invalidField("resume", "needs session and push")
+            throw .invalidField("resume", "must have the fields session and push")
         }
         guard hello.device == nil || hello.device == request.identity.device else {
             throw .invalidField("device", "must be that of the token")

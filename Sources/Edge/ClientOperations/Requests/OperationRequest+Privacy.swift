@@ -15,7 +15,7 @@ extension OperationRequest {
     /// the app's server, such as invites.
     func refuseIfConfined() throws(ErrorReport) {
         guard isConfined else { return }
-        throw ErrorReport(.notAllowed, "only the app brings users together (accounts.reach)")
+        throw ErrorReport(.notAllowed, "only the app's server may connect users (accounts.reach)")
     }
 
     /// Whether a chat that the caller begins can be a chat request, which the other user has to

@@ -248,5 +248,5 @@ extension ErrorReport {
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
     /// This node has not yet read the list of revocations of the user's membership group.
     static let listUnread = ErrorReport(
-        .notReady, "the server has not reached this account's group yet", afterMilliseconds: 500)
+        .notReady, "the server has not read the list of revoked tokens yet", afterMilliseconds: 500)
 }

@@ -74,7 +74,7 @@ struct NoticeSender: Sendable {
         }
         var reports: [Directive] = []
         for work in works where !queue.add(work, kind, for: user, at: now.monotonic) {
-            let reason = "\(NoticeQueue.waitingMaximum) wait for \(Self.target(work))"
+            let reason = "\(NoticeQueue.waitingMaximum) notices wait for \(Self.target(work))"
             reports.append(Self.report(kind, for: user, reason))
         }
         return reports + takeDue(at: now.monotonic)

@@ -56,11 +56,11 @@ struct PollRelay: Sendable {
         }
         guard waiting.count < countMaximum else {
             throw Self.overloaded(
-                "\(countMaximum) polls wait for other nodes, the node's gateway.connectionsMaximum")
+                "\(countMaximum) polls already wait for other nodes (gateway.connectionsMaximum)")
         }
         guard postedBytes[node, default: 0] + bytes <= Self.postedBytesMaximum else {
             throw Self.overloaded(
-                "a node passes on \(Self.postedBytesMaximum) bytes of frames to another at a time")
+                "at most \(Self.postedBytesMaximum) bytes of frames may wait for another node")
         }
         // The id is random. A counter would start again after a restart, and a late answer for the
         // previous process would then bring one client the frames of another.
