@@ -10,8 +10,8 @@ struct MailedCodes: Sendable {
     private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     private let account: Account
-    /// A number that the signatures of the account's tokens and codes cover. `clusterctl token
-    /// void` changes it, which invalidates them all.
+    /// A number that the signatures of the account's tokens and codes cover. An operator changes
+    /// it with `clusterctl token void`, which invalidates them all.
     private let epoch: TokenEpoch
     private let signer: TokenSigner
     private let url: String
