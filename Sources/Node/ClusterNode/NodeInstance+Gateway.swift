@@ -72,8 +72,8 @@ extension NodeInstance {
     /// Recomputes the time on which the nodes' clocks agree, and gives it to the gateway for
     /// clients, because this node's own clock may be wrong.
     mutating func followClocks(at moment: Moment) {
-        // If only two clocks are known, log time decides between them. In older formats there is no
-        // `logTime`, so that the earlier clock always counts.
+        // If only two clocks are known, log time decides between them. In older formats the earlier
+        // clock must always count, so they pass no log time.
         let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
         peers.followClocks(logTime: logTime, at: moment)
         if isPlanted(.clientsToldOwnTime) { return }

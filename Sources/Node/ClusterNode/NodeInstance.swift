@@ -65,7 +65,7 @@ public struct NodeInstance: Sendable {
         BucketMaintenance())
     /// Repairs the differences between groups after one of them has lost entries.
     var chatReconciler = ChatReconciler()
-    /// Moves leaderships and replicas until each group has the leader and voters that it should.
+    /// Moves leaderships and replicas until each group has its assigned leader and voters.
     var reconciler: Boxed<GroupReconciler>
     /// Rebuilds a group that has lost every replica.
     var rebuilder = Boxed(GroupRebuilder())
@@ -198,7 +198,7 @@ public struct NodeInstance: Sendable {
         watchDisk(at: moment)
         peers.timeDidAdvance(to: moment)
         rollback.timeDidAdvance(to: now)
-        // Asks to join the cluster, or looks for a peer.
+        // Ask to join the cluster, or look for a peer.
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
@@ -206,7 +206,7 @@ public struct NodeInstance: Sendable {
         // argument, because almost every event of the store may begin a merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
-        // Passes on the received pieces of snapshots that have waited for disk space.
+        // Pass on the received pieces of snapshots that have waited for disk space.
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
         for group in replicas.takeDueGroups(at: now) { drive(group, .timeAdvanced, at: moment) }
         router.timeDidAdvance(to: now)

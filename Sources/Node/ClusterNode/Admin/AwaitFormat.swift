@@ -19,7 +19,7 @@ struct AwaitFormat: AdminSteps {
         if node.tables.isServed { return [.run(operation)] }
         let end: Instant = deadline ?? moment.monotonic + Self.waitMaximum
         deadline = end
-        // There is no advice about the upgrade as long as the node does not know the format.
+        // Wait for the tables, unless the node knows that the format is too old (`upgradeAdvice`).
         if node.upgradeAdvice == nil, moment.monotonic < end { return [.runSoon(self)] }
         let message: String = node.upgradeAdvice ?? "this node has not read all tables yet"
         return [.respond(.refusal(503, "not_ready", message))]

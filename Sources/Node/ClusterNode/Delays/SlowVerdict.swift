@@ -24,8 +24,8 @@ package struct SlowVerdict: Sendable {
 
     package init() {}
 
-    /// Whether more than one recent second was slow. That is not enough for the node to give up
-    /// leading a group, but it does not take over further groups.
+    /// Whether the node is slow, or more than one recent second was. It then takes over no further
+    /// groups. It gives up those that it leads only if `isSlow`.
     var mayBeSlow: Bool { isSlow || points > Self.slowPoints }
     /// No recent second was slow.
     var isClear: Bool { !isSlow && points == 0 }

@@ -9,8 +9,8 @@ import ZooKeeperWire
 
 /// Tells the controller what only this node knows: its free space, whether it has history files,
 /// whether some are missing or lost, which of the groups that it leads still share history files
-/// after a split, and which moves of replicas to this node have stalled. Each fact is a znode, here
-/// called a mark. A mark for a yes-or-no fact exists while the fact holds.
+/// after a split, and which moves of replicas it has seen stall. Each fact is a znode, here called
+/// a mark. A mark for a yes-or-no fact exists while the fact holds.
 struct BalanceMarks {
     /// The writes that bring the marks in the tree up to date.
     private(set) var changes: [GroupDirective] = []

@@ -4,8 +4,8 @@ import Raft
 import Replication
 
 /// A message about a group's leader or replicas, for another node. It travels as one *section* of a
-/// frame. Two nodes have one connection for Raft's messages (`consensus`), and one for requests
-/// (`bulk`). Only a new leader's announcement of itself takes the second.
+/// frame, over the connection for Raft's messages (`consensus`). Only a new leader's announcement
+/// of itself takes the connection for requests (`bulk`).
 struct GroupMessage: Sendable {
     let section: PeerSection
     let node: NodeID

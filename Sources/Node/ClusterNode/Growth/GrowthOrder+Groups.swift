@@ -26,7 +26,8 @@ extension GrowthOrder {
     }
 
     /// The groups that now have the partitions of a retired group, in the order of these
-    /// partitions. A group is *retired* when its split is complete and its replicas are removed.
+    /// partitions. A group is *retired* when it was split and the controller has deleted its
+    /// assignment.
     private static func descendants(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) -> [ReplicaGroupID] {

@@ -23,7 +23,7 @@ extension HistoryStore {
         // files may be the last copies. So the node keeps its orphans until that is over. The only
         // exception is a group that has not split, and whose replica the node has removed itself.
         let isSound = !isFenced && !storage.hasLeftFiles
-        // The cluster's format is not read yet, or is too old for this program.
+        // Keep all files while the cluster's format is unknown, or too old for this program.
         guard tables.isServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]

@@ -15,8 +15,8 @@ extension HistoryStore {
     }
 
     /// Tells the store the cluster's format, and which of these groups were never recovered. Only
-    /// such a group can trust the files that a former replica offers, because after a recovery they
-    /// may contain messages that the recovery gave up.
+    /// such a group can trust every file that a former replica offers, because after a recovery a
+    /// file may contain messages that the recovery gave up.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
         format = tables.format
         // Wait for a leader, because a new replica learns only from it whether the group was

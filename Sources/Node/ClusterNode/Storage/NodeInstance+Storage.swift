@@ -116,8 +116,9 @@ extension NodeInstance {
             at: moment.monotonic)
     }
 
-    /// The `marks` record how far the logs of this node and its peers reach. To "leave" the log is
-    /// to set it aside, and start again with an empty one.
+    /// Carries out the directives of the `RollbackGuard`. The `marks` record how far the logs of
+    /// this node and its peers reach. To "leave" the log is to set it aside, and start again with
+    /// an empty one.
     mutating func carryOutRollback(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(rollback.takeDirectives())
         while !taken.isEmpty {

@@ -44,6 +44,7 @@ package struct RollbackGuard: Sendable {
     package enum Directive: Equatable, Sendable {
         /// Write the file `marks`, and then call `didSave` or `couldNotSave`.
         case save(LogMarks)
+        /// The node may now vote and acknowledge entries.
         case takePart
         /// Set the log aside, because a peer remembers more of it than it has.
         case leaveLog(RollbackVerdict)

@@ -107,8 +107,8 @@ enum TableOrder: Sendable {
             return .answer(caller.reply(status.encoded(), .unchanged))
         }
         table.limits[limit] = setting.value
-        // A group applies each revision only once, so the new one must also exceed those in the
-        // groups' logs.
+        // A group takes new settings only with a higher revision than its log has, so the new
+        // revision must also exceed those in the groups' logs.
         table.revision = max(table.revision, replicas.latestRevision) + 1
         return .write(
             [tables.writing(table.encoded(), to: RookeryPaths.settings)],

@@ -20,7 +20,7 @@ extension OldHistory {
     /// one message to both (a broadcast), their ids are equal, so this gives the second chat an id
     /// of its own.
     func separateBroadcast(_ chat: inout OldChat) {
-        // In a JSON Lines file, a direct chat has no title, so its members identify it.
+        // In Rookery's JSON lines, a direct chat has no title, so its members identify it.
         func name(_ chat: OldChat) -> String {
             chat.title ?? (chat.isDirect ? chat.members.sorted().joined(separator: "+") : "")
         }

@@ -119,8 +119,8 @@ struct WhatsAppReader {
         let names = chat.authors.ids.map { history.person($0)?.displayName ?? "" }
         chat.members = zip(chat.authors.ids, names).filter { notices.isCreator($1) }.map(\.0)
         chat.former = zip(chat.authors.ids, names).filter { notices.hasLeft($1) }.map(\.0)
-        // A chat that is named after one of its authors counts as direct, which a chat with more
-        // than two authors cannot be.
+        // A title that is an author's name would make the chat count as direct. So a chat with more
+        // than two authors loses such a title.
         if names.count > 2, names.contains(chat.title ?? "") { chat.title = nil }
         let places = "\(history.files.name)/\(path)".split(separator: "/").suffix(2).reversed()
         chat.title = chat.title ?? places.compactMap { Self.title(inFileName: String($0)) }.first
