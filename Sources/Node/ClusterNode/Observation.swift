@@ -187,7 +187,8 @@ extension Observation: Loggable {
         case .recoveryIgnored(let group, let term):
             .warn(
                 "replication.ignored_recovery",
-                "not recovered: the replica is at term \(term.digits), the option names another",
+                "not recovered: the replica is at term \(term.digits), but"
+                    + " --recover-coordination names another term",
                 .term(term)
             ).of(group)
         case .recoveryRefused(let group, let leader):

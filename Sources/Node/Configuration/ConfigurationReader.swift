@@ -81,7 +81,8 @@ struct ConfigurationReader {
         }
         if let shards = root.member("shards") {
             root.report(
-                shards.line, "a file with \"seeds\" has no \"shards\": the cluster has its groups")
+                shards.line,
+                "a file with \"seeds\" must not have \"shards\": the message groups exist already")
         }
         return list.elements.compactMap { element in
             if case .text(let text) = element.content, let seed = PeerEndpoint(text) { return seed }

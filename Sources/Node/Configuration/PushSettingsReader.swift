@@ -124,7 +124,7 @@ enum PushSettingsReader {
         }
         let labels = domain.lowercased().split(separator: ".")
         guard labels.count > 1, !["localhost", "local", "invalid"].contains(labels.last) else {
-            return "at a public domain: Apple refuses all notifications with \"\(domain)\" there"
+            return "at a public domain: Apple refuses a contact at \"\(domain)\""
         }
         return nil
     }

@@ -25,9 +25,9 @@ public enum ReferenceText {
         return [
             "",
             "  // The push services to which the nodes send notifications. A service is on only if",
-            "  // its section is here. Hooks get the tokens of all others. For tests, each section",
-            "  // takes a \"url\" that replaces the scheme, host and port of the service.",
-            "  // With \"badges: false\" in a section, its notifications have no total.",
+            "  // its section is here. Hooks get the push tokens for other services. For tests,",
+            "  // each section takes a \"url\" that replaces the service's scheme, host and port.",
+            "  // With \"badges: false\" in a section, its notifications have no unread total.",
             "  push: {",
             "    // Whether notifications carry the text of their message. Default: true.",
             "    texts: true,",
@@ -213,7 +213,7 @@ public enum ReferenceText {
           // One hook may check each message before it is published. It needs libcurl:
           //   { name: "gate", url: "https://app.example/check", events: ["check"],
           //     timeoutMilliseconds: 1500,  // 1 to 5000; default: 1500
-          //     onFailure: "wait" }  // senders repeat; "accept" publishes; default: "wait"
+          //     onFailure: "wait" }  // senders retry; "accept" stores unchecked; default: "wait"
           hooks: [],
 
           // With this section nodes send reset codes, confirmations and notices by mail.
@@ -229,7 +229,7 @@ public enum ReferenceText {
           // proxy: {
           //   url: "http://proxy.example.org:3128",
           //   user: "chat",  // its password is the secret "proxy"; default: no log-in
-          //   // Hosts and endings that are reached without it, as loopback always is. Default: [].
+          //   // Hosts and domain suffixes that bypass it, as loopback always does. Default: [].
           //   direct: ["hooks.internal", ".svc"],
           // },
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

@@ -95,7 +95,7 @@ struct GiveOrder: ResumedSteps {
     }
 
     private static func refusal(for error: ZooKeeperError) -> GrowthOrder.Refusal {
-        let message = "the order may not have been written (\(error)): give it again"
+        let message = "the order may not have been written (\(error)): try again"
         // Orders are idempotent, so a retry is safe even if this write has succeeded after all.
         return GrowthOrder.Refusal("timeout", message, status: 503).temporary
     }

@@ -66,7 +66,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         var runs: [Run] = []
         for file in saved?.runs ?? [] {
             guard let name = FileName(file.name).flatMap(RunName.init) else {
-                return refuse(400, "malformed", "\"\(LogLine.foreign(file.name))\" names no run")
+                let message = "\"\(LogLine.foreign(file.name))\" is not the name of a history file"
+                return refuse(400, "malformed", message)
             }
             runs.append(Run(name, bytes: file.bytes))
         }

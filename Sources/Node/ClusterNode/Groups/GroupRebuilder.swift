@@ -242,7 +242,7 @@ struct GroupRebuilder: Sendable {
         case (.damaged(let file, let what), .files?):
             fail(400, "malformed", "\(file) has arrived damaged: \(what)")
         case (.outOfSpace(let file), .files?):
-            fail(409, "disk_low", "this node has no space for \(file): make room, or name another")
+            fail(409, "disk_low", "no space here for \(file): make room, or name another node")
         case (.disturbed, .installing?):
             let message = "the group has changed on this node meanwhile: run the command again"
             fail(409, "change_running", message)

@@ -217,7 +217,7 @@ extension NodeInstance {
             // Another write was quicker, so the change is judged again.
             changeGroup(request.group, request.change, for: request.connection, at: moment)
         case let error?:
-            let message = "the change may not have been written (\(error)): give it again"
+            let message = "the change may not have been written (\(error)): try again"
             answerOperators([request.refusal(503, GroupRefusal("timeout", message))])
         }
     }

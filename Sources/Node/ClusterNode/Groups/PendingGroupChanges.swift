@@ -81,7 +81,7 @@ package struct PendingGroupChanges: Sendable {
             return .notLeader(known == group.node.id ? nil : known, of: group.id)
         }
         if change.action != .transfer, group.assignment?.successors.isEmpty == false {
-            let message = "\(group.id) is being split: change its successors when it is retired"
+            let message = "\(group.id) is being split: wait, and then change the two new groups"
             return GroupRefusal("change_running", message)
         }
         // Refuse to leave half of the voters that the group should have, or fewer. Moving a replica

@@ -181,7 +181,7 @@ extension GrowthOrder {
         guard group != GroupNumbers.coordination else {
             throw Refusal(
                 "coordination_group",
-                "\(group) holds the one tree: choose another group from \"clusterctl groups\"")
+                "\(group) cannot be split: choose another group from \"clusterctl groups\"")
         }
         guard let partitions = facts.tables.share(of: group)?.partitions else {
             let message = "the controller has not written the partitions of \(group): try again"

@@ -90,7 +90,7 @@ enum GrowthOrder: Hashable, Sendable {
             throw Refusal("not_ready", message, status: 503).temporary
         }
         guard !tables.roster.isEmpty, tables.settings?.replicas != nil else {
-            let message = "the controller has not written the roster yet: try again"
+            let message = "the controller has not written the node list yet: try again"
             throw Refusal("not_ready", message, status: 503).temporary
         }
     }

@@ -111,7 +111,7 @@ struct PlacementReview {
         return Symptom(
             .singlePoint,
             detail: "the real zone of \(count) of \(nodes.count) nodes is unknown, so groups may"
-                + " need one zone: let Kubernetes label the pods with their zones")
+                + " depend on one zone: let Kubernetes label the pods with their zones")
     }
 
     /// Why the controller has not mended the placement yet.

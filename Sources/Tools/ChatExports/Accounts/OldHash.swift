@@ -45,7 +45,8 @@ public enum OldHash {
         guard parts.last?.count == method.endCount,
             hash.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !":;*!\\".utf8.contains($0) })
         else {
-            throw ExportFailure("this \(method.name) hash can never log in: it is cut or changed")
+            throw ExportFailure(
+                "this \(method.name) hash can never log in: it is truncated or malformed")
         }
         guard method.name != "bcrypt" || bcryptCosts.contains(Int(parts[2]) ?? 0) else {
             throw ExportFailure("this bcrypt hash can never log in: its cost must be 4 to 16")
@@ -60,6 +61,7 @@ public enum OldHash {
                 "expected a crypt(3) hash such as $y$j9T$...: hash passwords first")
         }
         return ExportFailure(
-            "\(name) hashes cannot log in here: leave the hash out, and the person gets a link")
+            "\(name) hashes cannot log in here: leave the hash out, and the person gets a link"
+                + " to set a password")
     }
 }

@@ -68,7 +68,7 @@ public final class FileContent {
     }
 
     private var damage: ExportFailure {
-        ExportFailure("\(name): this file is damaged, or has not its stated size; get it again")
+        ExportFailure("\(name): this file is damaged, or has the wrong size; get it again")
     }
 }
 

@@ -59,7 +59,7 @@ struct ZipDirectory {
             guard room >= 0 else {
                 throw refusal(
                     "it unpacks to more than 2 GiB, and to more than 100 times its size."
-                        + " If you trust it, unpack it and name the folder")
+                        + " If you trust it, unpack it and pass the folder")
             }
             // The external attributes hold a Unix mode, whose top four bits are 0xA for a link.
             let isLink = rest.number(at: 40, 2) >> 12 == 0xA
@@ -94,7 +94,7 @@ struct ZipDirectory {
         }
         guard offset + count <= file.bytesCount else { throw damage }
         guard count <= Self.listBytesMaximum else {
-            throw refusal("its list of files is larger than 128 MiB; unpack it and name the folder")
+            throw refusal("its list of files is larger than 128 MiB; unpack it and pass the folder")
         }
         return try file.read(count, at: offset)
     }
@@ -112,11 +112,11 @@ struct ZipDirectory {
     /// Parses one record of the central directory. Method 0 is uncompressed, and 8 is Deflate.
     private func entry(_ record: Bytes, extra: Bytes) throws(ExportFailure) -> Entry {
         guard record.number(at: 8, 2) & 1 == 0 else {
-            throw refusal("it has a password; unpack it and name the folder")
+            throw refusal("it has a password; unpack it and pass the folder")
         }
         let method = record.number(at: 10, 2)
         guard method == 0 || method == 8 else {
-            throw refusal("it is not packed with Deflate; unpack it and name the folder")
+            throw refusal("it is not packed with Deflate; unpack it and pass the folder")
         }
         var place = 0
         // Zip64: a field of all ones means that the 64-bit value is the next one in extra field 1.

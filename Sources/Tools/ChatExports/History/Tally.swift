@@ -79,7 +79,7 @@ public struct Tally: Hashable, Sendable {
         }
     }
 
-    mutating func skipNotice() { skip(.notices, "the service wrote them, for joins and the like") }
+    mutating func skipNotice() { skip(.notices, "the old messenger wrote them, such as for joins") }
 
     /// Counts the reactions that are left out because the export names only some of their authors.
     mutating func skipReactions(of total: Int64?, named: Int) {

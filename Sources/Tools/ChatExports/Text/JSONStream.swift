@@ -76,7 +76,7 @@ struct JSONStream {
 
     mutating func value() throws(ExportFailure) -> JSONValue {
         if let first = try peek(), ",]}".unicodeScalars.contains(first) {
-            throw origin.failure("JSON: a value is missing, or a comma is too many")
+            throw origin.failure("JSON: a value is missing, or there is an extra comma")
         }
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
@@ -99,7 +99,7 @@ struct JSONStream {
     }
 
     mutating func expectEnd() throws(ExportFailure) {
-        guard try peek() == nil else { throw origin.failure("JSON: something follows its end") }
+        guard try peek() == nil else { throw origin.failure("JSON: extra text after the end") }
     }
 
     /// The next character that is no space.

@@ -26,7 +26,7 @@ struct SeedsTests {
             (#"seeds: [], nodes: [\#(node) }]"#, "must have 1 to 512"),
             (#"seeds: ["a"], nodes: [\#(node) }]"#, "must be a list like"),
             (#"seeds: ["::1:7"], nodes: [\#(node) }]"#, "must be a list like"),
-            (#"seeds: ["a:1"], shards: 4, nodes: [\#(node) }]"#, #"has no "shards""#),
+            (#"seeds: ["a:1"], shards: 4, nodes: [\#(node) }]"#, #"must not have "shards""#),
             (#"seeds: ["a:1"], nodes: [\#(node) }, \#(node) }]"#, "only its own node"),
         ])
     func invalid(members: String, sentence: String) {
