@@ -26,7 +26,8 @@ extension GrowthOrder {
     }
 
     /// The groups that now have the partitions of a retired group, in the order of these
-    /// partitions. A group is *retired* when its split is complete and its replicas are removed.
+    /// partitions. A group is *retired* when it was split and the controller has deleted its
+    /// assignment.
     private static func descendants(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) -> [ReplicaGroupID] {
@@ -180,7 +181,7 @@ extension GrowthOrder {
         guard group != GroupNumbers.coordination else {
             throw Refusal(
                 "coordination_group",
-                "\(group) holds the one tree: choose another group from \"clusterctl groups\"")
+                "\(group) cannot be split: choose another group from \"clusterctl groups\"")
         }
         guard let partitions = facts.tables.share(of: group)?.partitions else {
             let message = "the controller has not written the partitions of \(group): try again"
