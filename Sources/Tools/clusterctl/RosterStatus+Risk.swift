@@ -27,8 +27,8 @@ extension RosterStatus {
         }
     }
 
-    /// Why the cluster would refuse to remove all of these nodes: a role would be left with too
-    /// few. Nil if enough remain.
+    /// Why these nodes cannot all be removed: too few nodes would be left for some role. Nil if
+    /// enough remain.
     func shortage(without removed: [NodeID]) -> String? {
         let needs: [(NodeRole, Int)] = [
             (.storage, Int(replicas ?? 1)), (.coordination, 1), (.gateway, 1),

@@ -28,7 +28,6 @@ public struct Table: Hashable, Sendable {
             "KIND", means: "what it keeps: coordination (the ring), membership (accounts), messages"
         )
         static let leader = Column("LEADER", means: "the node that leads the group")
-        /// The first election after a restart skips terms on purpose.
         static let term = Column(
             "TERM", .right,
             means: "Raft's term; an election adds 1, or 50,000 to 100,000 after a restart")

@@ -7,8 +7,8 @@ public struct MessengerSettings: Hashable, Sendable {
         case off
         /// Sessions get each member's receipt.
         case each
-        /// Sessions get only the receipts that go beyond the highest position that they know of any
-        /// member.
+        /// A session gets a receipt only if it reports a higher position than any that the session
+        /// has got for the chat.
         case summary
     }
 

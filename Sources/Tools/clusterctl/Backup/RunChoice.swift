@@ -39,7 +39,7 @@ struct RunChoice {
     /// The last flush of the captured state.
     private var flush: HistoryFlush { history.flush }
     private var earlier: [Run]
-    /// The files that nodes have reported to have, each with its best holder.
+    /// The files that nodes have reported, each with its best holder.
     private var named: [Run: Holder] = [:]
     /// The files that could not be obtained, and why.
     private var failures: [Run: String] = [:]

@@ -24,8 +24,8 @@ struct BucketCheck {
     /// the backup from which it was restored.
     private static let markers = [ObjectRequest.ownerKey, RestoredPrefix.markerKey]
 
-    /// Set by `--accept-loss`: gives up the parts of which no copy is left, and deletes the objects
-    /// that their group does not have.
+    /// Set by `--accept-loss`: deletes the attachments that have a part of which no copy is left,
+    /// and the stray objects, whose parts no group has or can get.
     var acceptsLoss = false
     /// Whether to read every object, and not only a sample.
     var readsAll = false

@@ -111,8 +111,8 @@ struct MessageMatch {
         zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
     }
 
-    /// 0, 1 or 2. The export and the stored chat are the two sides. A side agrees if, in the period
-    /// that both cover, it has fewer unpaired messages than `sharedCount`.
+    /// How many of the two sides agree, which are the export and the stored chat. A side agrees if,
+    /// in the period that both cover, it has fewer unpaired messages than `sharedCount`.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
         let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)

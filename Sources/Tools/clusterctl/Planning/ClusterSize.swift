@@ -9,7 +9,7 @@ struct ClusterSize {
     /// The chats in which one user is a member.
     let memberships: Double
 
-    /// The microseconds that each operation takes of the nodes' event loops (their first threads)
+    /// The microseconds that each operation takes on the nodes' event loops (their first threads)
     /// in a cluster of this size, beyond what `PlanCosts.measured` says. That table comes from a
     /// benchmark on three nodes. The additions are interpolated from `PlanCosts.counted`, which has
     /// the times for clusters of three sizes.

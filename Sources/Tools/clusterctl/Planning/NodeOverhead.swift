@@ -13,8 +13,8 @@ struct NodeOverhead {
     /// A session takes 4 bytes in a hash table. The plan assumes the worst case, a table that has
     /// just doubled and is only three eighths full.
     private static let sessionBytes = 11.0
-    /// After a user's socket has closed, each node keeps a record of 32 bytes for 11 seconds,
-    /// during which the user still counts as online.
+    /// After a user's last socket on some node has closed, each node keeps a record of 32 bytes for
+    /// up to 11 seconds, during which the user still counts as online.
     private static let closingByteSeconds = 32.0 * 11
 
     let connections: Double

@@ -1,5 +1,5 @@
-/// The microseconds that one operation takes on the nodes' main threads, which run the event loops,
-/// summed over the cluster.
+/// The microseconds that one operation takes on the nodes' first threads, which run the event
+/// loops, summed over the cluster.
 struct OperationTimes {
     /// Opening and closing a session.
     var connect: Double
