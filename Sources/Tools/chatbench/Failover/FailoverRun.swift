@@ -17,8 +17,8 @@ struct FailoverRun {
         clients = servers.map { FailoverClient(of: $0, in: loop) }
     }
 
-    /// - Returns: the time from the kill until a write sent after it is accepted; `timeout` if none
-    ///   is.
+    /// Returns the time from the kill until a write sent after it is accepted. Throws if none is
+    /// accepted within `timeout`.
     static func measure(_ settings: FailoverSettings) throws(BenchFailure) -> Duration {
         let servers = try settings.ports.map(server)
         return try BenchFailure.catching {
@@ -31,7 +31,10 @@ struct FailoverRun {
             guard kill(settings.process, SIGKILL) == 0 else {
                 throw SystemCallFailure("kill", code: errno)
             }
-            return try run.write(until: killedAt + timeout, after: killedAt) - killedAt
+            guard let acceptedAt = try run.write(until: killedAt + timeout, after: killedAt) else {
+                throw SystemCallFailure("write", code: ETIMEDOUT)
+            }
+            return acceptedAt - killedAt
         }
     }
 
@@ -44,11 +47,11 @@ struct FailoverRun {
 
     /// Lets the clients write until `end`, or until a write is accepted that was sent after `mark`.
     ///
-    /// - Returns: when that happened.
+    /// - Returns: when that write was accepted; nil if `end` came first.
     @discardableResult
     private func write(
         until end: Instant, after mark: Instant? = nil
-    ) throws(SystemCallFailure) -> Instant {
+    ) throws(SystemCallFailure) -> Instant? {
         var acceptedAt: Instant?
         while acceptedAt == nil {
             let now = SystemClock.instant()
@@ -62,6 +65,6 @@ struct FailoverRun {
                 }
             }
         }
-        return acceptedAt ?? end
+        return acceptedAt
     }
 }
