@@ -23,7 +23,7 @@ struct NewAccounts {
         _ account: AccountFile.Account
     ) throws(ControlFailure) -> Result<UserID, AdminCallFailure> {
         if !isFormatChecked {
-            // Refuse a cluster whose format is too old, since its nodes would ignore unknown fields.
+            // Refuse a cluster whose format is too old: its nodes would ignore unknown fields.
             try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
             isFormatChecked = true
         }
