@@ -172,7 +172,7 @@ public struct BenchReport: Sendable {
             lines.append(
                 row(
                     "interruptions",
-                    "\(retriesCount) repeats\(retriesText), \(reconnectsCount) reconnects,"
+                    "\(retriesCount) retries\(retriesText), \(reconnectsCount) reconnects,"
                         + " \(gapsCount) gaps"))
         }
         lines.append(row("read back", verdictText))

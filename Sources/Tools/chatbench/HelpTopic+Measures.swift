@@ -101,8 +101,8 @@ extension HelpTopic {
         Each user has one socket and one chat. Random users write at random times, however fast the
         servers answer, and every other member must get each message once. With typing, a sender
         types for a second first, and then says that it has stopped. With receipts, a receiver marks
-        a message as delivered at once, and as read 0.5 to 1.5 s later. Users stay at any node, so
-        the cluster's configuration needs gateway.goawayPerSecondMaximum: 0. The cases are:
+        a message as delivered at once, and as read 0.5 to 1.5 s later. Users do not move to their
+        home nodes, so the cluster needs gateway.goawayPerSecondMaximum: 0. The cases are:
 
         \(MessengerSettings.cases.map(line).joined(separator: "\n"))
 
@@ -197,7 +197,7 @@ extension HelpTopic {
 
           --ports PORT,PORT    client ports of the surviving nodes, at 127.0.0.1
           --kill PROCESS       process id of the leader
-          --peer NAME          name of the system in the line of figures (\(Comparison.ourName))
+          --peer NAME          name of the system, printed as peer=NAME (\(Comparison.ourName))
 
         """
 

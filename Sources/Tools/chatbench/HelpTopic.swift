@@ -128,7 +128,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         usage: chatbench [--config FILE] [--json] send [OPTIONS]
 
         A closed loop: each connection sends its next message when one of its messages is
-        acknowledged. Messages rejected for now are sent again with the same client id and counted.
+        acknowledged. Messages with a temporary error are counted, and sent again with the same
+        client id.
 
           --connections N      number of sending sockets (64)
           --in-flight M        unacknowledged messages of one connection (1)

@@ -48,7 +48,7 @@ public struct CeilingReport: Sendable {
     }
 
     private static let titles = [
-        (figure: "ops_s", title: "a second"),
+        (figure: "ops_s", title: "operations a second"),
         (figure: "p50_us", title: "p50, us"),
         (figure: "p99_us", title: "p99, us"),
         (figure: "srv_cpu_s_100k", title: "writer's CPU, s for 100,000"),

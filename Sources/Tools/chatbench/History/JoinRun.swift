@@ -166,7 +166,7 @@ struct JoinRun {
         let seconds = BenchProgram.seconds(span)
         table.values["join_us"] = seconds * 1e6
         table.add(
-            "time until that replica votes and has all runs",
+            "time until that replica votes and has its history",
             "\(Figure.duration(span)), \(Int(Double(bytes) / seconds / 1e6)) MB/s")
     }
 

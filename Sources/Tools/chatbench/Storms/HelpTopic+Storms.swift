@@ -4,9 +4,10 @@ extension HelpTopic {
         usage: chatbench [--config FILE] [--json] retry-storm [OPTIONS]
 
         Finds the best rate of acknowledged messages. Then clients write three times as much, and
-        retry each refused message after its after_ms. Then they write half of the unbatched rate,
-        until their backlog is gone and the latency is normal. Users stay at any node, so the
-        cluster's configuration needs gateway.goawayPerSecondMaximum: 0.
+        retry each refused message after its after_ms. Then they write half of the rate that they
+        reach with one message in flight each, until their backlog is gone and the latency is
+        normal. Users do not move to their home nodes, so the cluster's configuration needs
+        gateway.goawayPerSecondMaximum: 0.
 
           --connections N      users, each with one socket and one chat (1000)
           --in-flight M        a client with so many unacknowledged messages writes no new one (64)

@@ -157,7 +157,7 @@ struct BackupSession {
                 status.shares.isEmpty
                     ? PartitionMap.balanced(shardsCount: status.shardsCount).shares : status.shares,
                 accounts: status.accounts)
-        else { throw .bad("the groups that \(node) names do not have each partition once") }
+        else { throw .bad("the groups of \(node) do not cover each partition exactly once") }
         groups = groups?.merged(with: named) ?? named
     }
 

@@ -37,8 +37,8 @@ struct GroupDifferences {
                 "\($0.sender) to \($0.receiver)"
             }
             warnings.append(
-                "membership groups disagreed in the cluster itself on what they had told each"
-                    + " other, as after a recovery, and do so in the backup: "
+                "membership groups disagreed in the cluster itself on the commands between"
+                    + " them, as after a recovery, and do so in the backup: "
                     + some.joined(separator: ", "))
         }
         return warnings

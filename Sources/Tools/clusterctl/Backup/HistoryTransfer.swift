@@ -124,7 +124,7 @@ struct HistoryTransfer {
             try session.record(status, of: node.id)
             for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
-                    throw .bad("\(node.id) calls \"\(file.name)\" a run")
+                    throw .bad("\(node.id) lists an invalid history file, \"\(file.name)\"")
                 }
                 // A node's damaged copy is useless, so only the target (`folder`) may have it
                 // intact.

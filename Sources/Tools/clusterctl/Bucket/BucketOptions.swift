@@ -5,7 +5,7 @@ import SystemIO
 /// What a command line says about the use of buckets.
 struct BucketOptions {
     static let scratchOption = CommandDescription.Option(
-        "--scratch", "DIR", help: "for files on their way (default: $TMPDIR or /var/tmp)")
+        "--scratch", "DIR", help: "for temporary files (default: $TMPDIR or /var/tmp)")
     /// How long the bucket's server may be silent, unless `--timeout` is given.
     private static let silenceMaximum = Duration.seconds(60)
 

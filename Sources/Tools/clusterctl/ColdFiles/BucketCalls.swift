@@ -96,7 +96,7 @@ struct BucketCalls {
         let witness = tests.answered.first(where: \.value.isOwned)?.node.id
         for (node, access) in tests.answered where !access.isOwned {
             guard let witness else { break }
-            causes["the server is not that of \(witness)", default: []].append(node.id)
+            causes["uses another S3 server than \(witness)", default: []].append(node.id)
         }
         return NodeTests(
             faults: causes.map { "\(Diagnosis.names($1)): \(Table.printable($0))" },

@@ -37,7 +37,7 @@ struct BucketFindings {
 
     static func advice(onExpiry expiry: String) -> String {
         "remove the rule of the bucket that deletes its objects (\(Table.printable(expiry)))."
-            + " Until then, no further file leaves the disks"
+            + " Until then, the nodes evict no more local copies"
     }
 
     func count(of kind: Kind) -> Int { counts[kind] ?? 0 }

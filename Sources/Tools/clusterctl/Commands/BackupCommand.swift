@@ -11,7 +11,7 @@ struct BackupCommand: Command {
             .init("FOLDER", help: "new, empty or with an earlier backup; or s3://BUCKET/PREFIX")
         ],
         options: [
-            .init("--keep", "COUNT", help: "in a bucket, then delete all but the newest backups"),
+            .init("--keep", "COUNT", help: "in a bucket, keep only the newest COUNT backups"),
             .init("--accept-loss", help: "leave out the files that no node can supply"),
             BucketOptions.scratchOption,
         ],
@@ -43,7 +43,7 @@ struct BackupCommand: Command {
         path = arguments.operands[0]
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: a backup needs the leaders of all groups")
+            throw .usage("--node cannot be used: a backup needs the leaders of all groups")
         }
         acceptsLoss = arguments.has("--accept-loss")
         address = try BucketAddress(path)

@@ -11,11 +11,12 @@ struct BackupListCommand: Command {
         operands: [.init("BUCKET", help: "s3://BUCKET/PREFIX")],
         columns: columns,
         details: """
-            Lists the oldest first, each with the address that "restore" takes. It looks whether all
-            files are there, and exits with 1 if one is missing or archived; "restore --check" reads them.
-            It needs no cluster or configuration, only the variables of "clusterctl backup --help".
+            Lists the oldest first, each with the address that "restore" takes. Exits with 1 if a
+            file is missing or in an archive storage class. "restore --check" also reads the files.
+            It needs no cluster or configuration, only the environment variables that
+            "clusterctl backup --help" lists.
             To use the proxy of a configuration, name that file with --config.
-            It also names each series that belongs to a restored cluster, such as that of a drill.
+            It also names each series (a folder of backups) that a restored cluster has written.
             JSON: a list of {address, series, cluster, time, bytes, missing_files, archived_files,
             losses, series_restored_at}.
             """)

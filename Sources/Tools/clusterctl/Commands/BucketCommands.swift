@@ -54,8 +54,9 @@ struct BucketOnCommand: Command {
         details: """
             This is no backup: the bucket gets the only copy of each attachment that is older than
             bucket.afterSeconds. Go on running "clusterctl backup", into another place.
-            Each node needs the server and the key in its secret "bucket"; this command needs neither.
-            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            Each node needs the S3 server and the access key in its secret "bucket"; this command
+            needs neither.
+            It may be interrupted and repeated. JSON: as for "clusterctl bucket".
             """)
 
     private let order: BucketOrder
@@ -113,7 +114,7 @@ struct BucketOffCommand: Command {
         details: """
             It refuses unless the disks have room. Keep the prefix and the nodes' key until it says
             that no group uses a bucket. Then delete the prefix yourself. Backups are not affected.
-            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            It may be interrupted and repeated. JSON: as for "clusterctl bucket".
             """)
 
     private let waitLimit: Duration?
@@ -155,8 +156,8 @@ struct BucketCheckCommand: Command {
             groups expect. It reads what nodes have failed to read, and \(BucketCheck.sampleCount) random objects.
             To check a backup, use "clusterctl restore --check".
             It may be interrupted and repeated, and names up to \(BucketFindings.namesMaximum) objects of each kind. Exits with 1
-            if a node cannot use the bucket, if a rule expires objects, or if missing, damaged,
-            archived, unreadable or stray objects are left.
+            if a node cannot use the bucket, if a lifecycle rule deletes objects, or if missing,
+            damaged, archived, unreadable or stray objects are left.
             JSON: {address, cold_parts, objects, read, missing, damaged, archived, unreadable, stray,
             unknown, restored, lost, deleted} with counts, findings as a list of {kind, key}, and
             faults as a list of sentences.

@@ -9,9 +9,9 @@ struct BundleCommand: Command {
         operands: [.init("FILE", help: "a new file for the JSON; - for standard output")],
         details: """
             It has versions, status, problems, nodes, groups, storage, metrics, settings and the
-            last 1000 events, from the nodes that answer. It takes numbers, switches, codes, and the
-            hosts, ports and zones of nodes. It takes no other text, so it has no secrets, messages,
-            names or URLs. Exits with 0 if any node answers.
+            last 1000 events, from the nodes that answer. It contains only numbers, Booleans, codes,
+            and the hosts, ports and zones of nodes. So it has no secrets, messages, names or
+            URLs. Exits with 0 if any node answers.
             JSON: {file, nodes, missing}; missing lists the parts that could not be read.
             """)
 

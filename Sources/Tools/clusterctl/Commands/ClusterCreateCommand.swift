@@ -10,7 +10,7 @@ struct ClusterCreateCommand: Command {
             .init("HOSTS", help: "a name or address for each machine: 10.0.0.1,10.0.0.2,10.0.0.3"),
         ],
         options: [
-            .init("--directory", "DIR", help: "where (default: NAME)"),
+            .init("--directory", "DIR", help: "where to write the files (default: NAME)"),
             .init(
                 NodesPerMachine.flag, "N",
                 help: "one node for every four cores is best (default: 1)"),
@@ -19,7 +19,7 @@ struct ClusterCreateCommand: Command {
         details: """
             Writes a configuration and new secrets. All machines get the same files. Never replaces
             a file. HOST@ZONE names a node's rack or data centre; give one for all nodes or for none.
-            The files are for installed nodes. For scripts/cluster, copy one in cluster-configs.
+            The files are for installed nodes. For scripts/cluster, copy a file of cluster-configs.
             JSON: {file, secretDirectory}.
             """)
 

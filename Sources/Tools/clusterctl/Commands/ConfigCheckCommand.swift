@@ -10,7 +10,8 @@ struct ConfigCheckCommand: Command {
             Also reads the secrets and certificates as a start does; root reads them as the owner
             of the secrets. Files that do not exist are only a warning. The certificate must fit
             the node given with --node, or else any node. Exits with 1 if nodes would not start or
-            not be accepted. If FILE does not name that node, its own file beside FILE is checked.
+            the certificate does not fit. If FILE does not list the node of --node, that node's
+            own file in the same folder is checked, such as n7.json5.
             JSON: {file, good, problems, warnings}.
             """)
 

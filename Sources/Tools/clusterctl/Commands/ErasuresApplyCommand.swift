@@ -32,7 +32,7 @@ struct ErasuresApplyCommand: Command {
         isAccepted = arguments.has("--accept-loss")
         buckets = try BucketOptions(arguments)
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: the command needs the leaders of all groups")
+            throw .usage("--node cannot be used: the command needs the leaders of all groups")
         }
         let ids = arguments.options["--except"]
         for id in ids?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {

@@ -6,7 +6,7 @@ import Configuration
 struct ErasuresExportCommand: Command {
     static let description = CommandDescription(
         path: ["erasures", "export"], summary: "Lists what was deleted or erased, for a restore.",
-        operands: [.init("FILE", help: "new, or with an earlier list; may be s3://BUCKET/KEY")],
+        operands: [.init("FILE", help: "a new file or an earlier export; may be s3://BUCKET/KEY")],
         options: [
             .init("--since", "FOLDER", help: "leave out what this backup has erased already"),
             .init("--from", "FOLDER", help: "read this backup; needs no cluster or configuration"),
@@ -15,7 +15,8 @@ struct ErasuresExportCommand: Command {
         details: """
             Lists all deleted chats, messages and accounts and all erased users by their ids, with
             no content. Without --since the list fits every earlier backup of the cluster. It is
-            complete or the command fails, and it replaces no list that has further erasures.
+            complete or the command fails, and it does not overwrite a list that has erasures which
+            the new list lacks.
             Each FOLDER may be a backup in a bucket, as for "clusterctl restore".
             JSON: {cluster, time, since, deleted_chats, deleted_messages, deleted_accounts,
             erased_users}.
@@ -36,7 +37,7 @@ struct ErasuresExportCommand: Command {
         guard since != "", source != "" else { throw .usage("FOLDER is empty") }
         _ = try BucketAddress(path)
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: the list needs the leaders of all groups")
+            throw .usage("--node cannot be used: the list needs the leaders of all groups")
         }
     }
 

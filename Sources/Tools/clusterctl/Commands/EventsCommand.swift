@@ -11,7 +11,7 @@ struct EventsCommand: Command {
         ],
         isWatchable: true,
         columns: columns,
-        details: "JSON: {events, missing}; missing lists the nodes that sent none.")
+        details: "JSON: {events, missing}; missing lists the nodes that did not answer.")
 
     private static let columns: [Table.Column] = [
         .time,

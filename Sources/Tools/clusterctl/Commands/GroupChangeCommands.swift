@@ -152,7 +152,7 @@ struct GroupRemoveCommand: GroupChangeCommand {
 
 extension CommandDescription.Option {
     fileprivate static let fewerReplicas = CommandDescription.Option(
-        "--fewer-replicas", help: "also if half of the cluster's replicas or fewer would remain")
+        "--fewer-replicas", help: "even if at most half of the intended voters would remain")
 }
 
 extension GroupChanged {

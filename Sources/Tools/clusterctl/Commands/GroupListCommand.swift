@@ -6,7 +6,7 @@ import Configuration
 struct GroupListCommand: Command {
     static let description = CommandDescription(
         path: ["group", "list"],
-        summary: "Adds to \"groups\" a line for each replica, with its match index.",
+        summary: "Like \"groups\", with a line and match index for each replica.",
         options: GroupsCommand.description.options, isWatchable: true,
         columns: columns + GroupsCommand.digestColumns,
         details: """

@@ -19,7 +19,7 @@ struct GroupRecoverCommand: Command {
             BucketOptions.scratchOption,
             .init("--skip-damaged", help: "leave out the damaged files of that backup"),
             .init("--empty", help: "no replica is left: go on without the group's data"),
-            .init("--on", "NODE", help: "with these two, the node for the first replica"),
+            .init("--on", "NODE", help: "with --backup or --empty: the first replica's node"),
             .init("--accept-loss", help: "go on although entries may be missing"),
         ],
         details: """
@@ -29,8 +29,8 @@ struct GroupRecoverCommand: Command {
             voters from the nodes that are assigned to it.
             Refused while the group has a leader, or voters that can elect one. The coordination
             group comes first: see "chatnode --help".
-            No id is given twice, clients read their chats again, and the groups repair their lists
-            of members. Membership groups tell each other again what they have decided.
+            Afterwards, no id from a lost entry is reused, clients read their chats again, the
+            groups repair their lists of members, and the membership groups resynchronise.
             --backup and --empty are refused while a node that answers has data of the group. The
             backup must be of this cluster, and from after the group's split.
             If attachments are in a bucket, the command ends with "bucket check".

@@ -16,9 +16,10 @@ struct KeyCreateCommand: Command {
         ],
         details: """
             Prints only the key, which nobody can read again. It does not expire. With it, a server
-            acts as the bot, and within its rights on behalf of any user. With chats, the bot also
-            uses read, write and members in every chat, without being a member. To replace a key,
-            create another one under the same name, then revoke the first.
+            acts as the bot, and within its rights on behalf of any user. With the right "chats",
+            the bot has its rights "read", "write" and "members" in every chat, without being a
+            member. To replace a key, create another one under the same name, then revoke the
+            first.
             JSON: {key, name, user, may, created, token}.
             """)
 

@@ -173,7 +173,7 @@ private struct Plan {
     private var unprotected: [String] {
         let erasures =
             "what was erased since the backup is back: afterwards run"
-            + " \"clusterctl erasures apply\" with your last list"
+            + " \"clusterctl erasures apply\" with your newest list of erasures"
         let tokens =
             "tokens and server keys that were revoked since the backup are valid again: afterwards"
             + " run \"clusterctl token void\", and check \"clusterctl key list\""

@@ -10,7 +10,7 @@ struct ReportsCommand: Command {
         isWatchable: true,
         columns: columns,
         details: """
-            The table shows the beginning of texts. A page of long reports ends before its limit.
+            The table shows the beginning of texts. If reports are long, a page has fewer of them.
             JSON: {reports: [{report, time, from, user, reason, text, entry, closed}]}; entry is the
             copy of a reported message, and closed is when an operator closed the report.
             """)

@@ -17,11 +17,12 @@ struct NodeAddCommand: Command {
             .init("--directory", "DIR", help: "where their files go (default: here)"),
         ],
         details: """
-            Save the output as the node's file, beside a copy of the secrets. It is the file of
-            this command with the new node and its seeds. Until the node starts, it counts as silent;
+            Save the output as the node's file, beside a copy of the secrets. It is this command's
+            configuration file, with the new node and the addresses at which it finds the cluster
+            (seeds). Until the node starts, it counts as silent;
             "clusterctl node remove" takes it back.
-            If a node that is not gone has this host and peer port, nothing changes and the file is
-            that node's. Any node can tell that, also without a quorum.
+            If a node of the cluster already has this host and peer port, nothing changes, and the
+            output is that node's file. This works even without a quorum.
             JSON: {node, state, outcome, file}.
             With --nodes-per-machine, the nodes get consecutive ports, and the command writes their
             files, such as n7.json5. It replaces no file, and writes none for a node that has

@@ -84,7 +84,7 @@ extension NodeChangeCommand {
             } catch {
                 guard !rows.isEmpty else { throw error }
                 let earlier = Diagnosis.names(rows.map(\.node))
-                throw error.prefixed("the order stands for \(earlier), but not for \(node)")
+                throw error.prefixed("accepted for \(earlier), but not for \(node)")
             }
         }
         return rows

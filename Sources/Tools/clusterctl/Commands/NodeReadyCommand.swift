@@ -7,11 +7,11 @@ struct NodeReadyCommand: Command {
     static let description = CommandDescription(
         path: ["node", "ready"], summary: "Says whether one node serves clients, as /readyz does.",
         options: [
-            .init("--whole", help: "the node must also have had all its replicas whole")
+            .init("--whole", help: "all its replicas must also have caught up since its start")
         ],
         details: """
             For the health check of a container: unlike "clusterctl status", it does not fail because
-            another node is away. Name the node with --node, unless the configuration has only one.
+            another node is down. Name the node with --node, unless the configuration has only one.
             With one --address and no --node, it asks that address and needs no token.
             Exits with 0 if it is ready, with 1 if it is not, and with 3 if it does not answer.
             JSON: {node, ready, status}; node is null if the address does not tell it.

@@ -5,7 +5,7 @@ import Base
 struct PlacementCommand: Command {
     static let description = CommandDescription(
         path: ["placement"],
-        summary: "Adds to \"groups\" the voters and leader that each should have.",
+        summary: "Like \"groups\", with the assigned voters and leader of each.",
         isWatchable: true,
         columns: columns,
         details: """

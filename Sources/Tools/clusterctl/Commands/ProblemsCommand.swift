@@ -6,7 +6,7 @@ struct ProblemsCommand: Command {
         path: ["problems"], summary: "Says what is wrong, what it means and what to do.",
         isWatchable: true,
         details: """
-            One node answers for the whole cluster. Exits with 1 if there is more than a notice.
+            One node answers for the whole cluster. Exits with 1 for anything worse than a notice.
             JSON: a list of {code, severity, since, node, what, means, todo, command}.
             """)
 

@@ -8,7 +8,7 @@ struct PushTestCommand: AccountCommand {
         operands: [UserOperand.operand], options: [UserOperand.option],
         columns: columns,
         details: """
-            One node sends it, once, to each device with a push token, also if the user is present.
+            One node sends it, once, to each device with a push token, even if the user is online.
             With --node you try that node's keys and network. Waits up to 50 seconds. Outcomes:
               delivered  the push service has accepted it
               dead       the token will never work again

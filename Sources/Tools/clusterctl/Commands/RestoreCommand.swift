@@ -20,11 +20,12 @@ struct RestoreCommand: Command {
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
             "cluster". The groups are those of the backup, whatever "shards" says. All data
-            directories must be empty. Start the nodes when each has its directory, from any call
-            with this backup and configuration. No node is asked.
+            directories must be empty. Start the nodes when each has its directory. These may come
+            from separate calls with the same backup and configuration. No node is contacted.
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
-            "clusterctl backups" shows. If its series have different histories, name one.
+            "clusterctl backups" shows. If the bucket's series (folders of backups) have different
+            histories, give such an address.
             Attachments that the cluster had in a bucket go onto the disks, or with --files into a
             prefix that the new cluster then owns. That needs the AWS_ variables of "backup".
             JSON: {cluster, time, shards, membership_groups, runs, bytes, lost, directories}; with
@@ -68,7 +69,7 @@ struct RestoreCommand: Command {
             throw .usage("--check writes nothing: omit --into")
         }
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: one call makes the directories of all nodes")
+            throw .usage("--node cannot be used: one call makes the directories of all nodes")
         }
     }
 

@@ -12,8 +12,9 @@ struct SecretsCreateCommand: Command {
         ],
         details: """
             Keeps existing secrets. Only the user who runs this command can read the directory and
-            its files, so the nodes must run as the same user. A new "tokens" ends a rotation, and
-            voids all tokens. You supply "push-fcm", "push-apns", "push-apns-sandbox", "mail" and
+            its files, so the nodes must run as the same user. If the secret "tokens" is missing,
+            the new one makes all issued tokens invalid, and ends a rotation that has begun.
+            You supply "push-fcm", "push-apns", "push-apns-sandbox", "mail" and
             "proxy": if the configuration needs them, this command says where to put them.
             JSON: {directory, made, to_supply}.
             """)

@@ -12,9 +12,10 @@ struct SecretsRotateCommand: Command {
                 "--directory", "DIR", help: "where (default: the configuration's secretDirectory)")
         ],
         details: """
-            Takes three steps, one with each call: a new key is accepted, it signs, and after 30 days
-            the old one goes. After each step, copy the directory to all nodes and restart them one
-            after another before you go on. JSON: {directory, step}.
+            Takes three steps, one with each call: the first adds a new key, the second makes it
+            the signing key, and the third, 30 days later, removes the old key. After each step,
+            copy the directory to all nodes and restart them one after another before you go on.
+            JSON: {directory, step}.
             """)
 
     private let directory: String?

@@ -10,7 +10,7 @@ struct SettingsCommand: Command {
         isWatchable: true,
         columns: columns,
         details: """
-            These count instead of the values in the configuration files; "clusterctl status" names
+            These override the values in the configuration files; "clusterctl status" names
             files that differ. Change them with "clusterctl set". All nodes are asked; the newest
             answer of a node that is not fenced (cut off) is shown.
             Exits with 1 if only fenced nodes answer.
@@ -49,7 +49,7 @@ struct SetCommand: Command {
             Every group follows the new value from one position of its log on, the same on all
             replicas. What was accepted before stays, except that chats.retentionSeconds hides all
             older messages at once, and a purge destroys them. After a change of "replicas" the
-            controller adds or removes voters. JSON: as of "clusterctl settings". The keys are:
+            controller adds or removes voters. JSON: as for "clusterctl settings". The keys are:
             """ + keys.map { "\n  \($0)" }.joined())
 
     private static var keys: [String] {

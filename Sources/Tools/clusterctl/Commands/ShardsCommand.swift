@@ -6,7 +6,7 @@ import Configuration
 struct ShardsCommand: Command {
     static let description = CommandDescription(
         path: ["shards"],
-        summary: "Adds to \"groups\" the chats and entries of each message group.",
+        summary: "Like \"groups\", with each message group's chats and entries.",
         isWatchable: true,
         columns: columns,
         details: """

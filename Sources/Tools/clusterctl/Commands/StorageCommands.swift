@@ -9,7 +9,7 @@ struct StorageCommand: Command {
         isWatchable: true,
         columns: nodeColumns + replicaColumns + eventColumns,
         details: """
-            Prints each node, each replica with history, and the last events of files. A flush
+            Prints each node, each replica with history, and recent events about files. A flush
             (SEALS) moves a group's entries from memory into an immutable history file (RUNS).
             Names the nodes that do not answer. Exits with 3 if none answers.
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
@@ -44,11 +44,11 @@ struct StorageCommand: Command {
             .init("OPEN", .right, means: "the size of the entries in memory, not yet flushed"),
             .init("CHATS", .right, means: "how many chats the group has"),
             .init(
-                "ROWS", .right, means: "the packed state of these chats, without their entries"),
+                "ROWS", .right, means: "the size of these chats' state, without their entries"),
             .init("FILES", .right, means: "the size of the attachments"),
             .init(
                 "SHARED RUNS", .right,
-                means: "history files from before a split that still have chats of the other half"),
+                means: "history files from before a split that still have the other group's chats"),
         ]
     private static let eventColumns: [Table.Column] = [
         .time,
@@ -141,7 +141,7 @@ struct StorageScrubCommand: Command {
             A node reads its files, compares their checksums and repairs what is damaged. It also
             does so by itself, once in history.scrubIntervalSeconds. The command returns at once;
             "clusterctl storage" shows the progress and what was found. Exits with 1 if only some
-            nodes began. JSON: as of "clusterctl storage".
+            nodes began. JSON: as for "clusterctl storage".
             """)
 
     private var node: NodeID?

@@ -60,7 +60,7 @@ struct UpgradeFinishCommand: Command {
             does not support the format; the answer names it. Does nothing if the newest format is in
             force. A node that was left out stays in the cluster until "clusterctl node remove", and
             can return only with the new program. Data from before the previous release first reaches
-            that release's format, and a second call goes on. JSON: as of "clusterctl upgrade".
+            that release's format, and a second call goes on. JSON: as for "clusterctl upgrade".
             """)
 
     private let order: UpgradeOrder

@@ -8,7 +8,7 @@ struct UserLogInsCommand: AccountCommand {
         operands: [UserOperand.operand], options: [UserOperand.option],
         columns: columns,
         details: """
-            A row without a beginning stands for the log-ins that a device had before the upgrade.
+            A row without BEGAN stands for the log-ins that a device had before the upgrade.
             "clusterctl user revoke NAME --login ID" ends one. JSON: {logins: [{login, device,
             client, began, refreshed, ip}]}, with times in milliseconds since 1970. The last three
             are left out if they are not known.
@@ -48,8 +48,9 @@ struct UserIdentitiesCommand: AccountCommand {
         operands: [UserOperand.operand], options: [UserOperand.option],
         columns: columns,
         details: """
-            The one that created the account has no time. JSON: {identities: [{id, external,
-            issuer, linked}]}, with linked in milliseconds since 1970. The last two may be left out.
+            LINKED is empty for the identity with which the account was created.
+            JSON: {identities: [{id, external, issuer, linked}]}, with linked in milliseconds since
+            1970. The last two may be left out.
             """)
 
     private static let columns: [Table.Column] = [

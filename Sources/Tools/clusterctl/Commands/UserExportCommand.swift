@@ -11,9 +11,10 @@ struct UserExportCommand: Command {
             .init("--files", "FOLDER", help: "save the uploads and the sent files there, by id"),
         ],
         details: """
-            Prints JSON lines with one member each: account, devices, friends, blocks, data,
-            logins, identities, upload, chat, entry, with --files file, and last end. The entries
-            are all that the user has added, as they are now, also in chats that the user has left.
+            Prints JSON lines. Each has one key: account, devices, friends, blocks, data, logins,
+            identities, upload, chat, entry, file (only with --files), or end in the last line.
+            The entries are all that the user has added, as they are now, also in chats that the
+            user has left.
             No password hash, TOTP secret or recovery code is printed. The command changes nothing,
             and works for a disabled account. It names what cannot be read, exports the rest,
             and then exits with 1.

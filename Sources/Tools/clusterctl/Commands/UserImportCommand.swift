@@ -11,12 +11,12 @@ struct UserImportCommand: Command {
         details: """
             The file is CSV with a heading: name, display name, email, hash and external, in any
             order. Or each line is JSON: {"name": "anna", "display_name": "Anna", "hash": "$y$..."},
-            or holds these three, separated by tabs or colons. A name alone is enough: an account
+            or has these fields, separated by tabs or colons. A name alone is enough: an account
             without a hash gets a link to set a password. Empty lines and lines that start with #
             are ignored.
 
             Prints a result for each line, continues after lines that fail, and exits with 1 if any
-            failed. If no node can import accounts, stops and prints the line.
+            failed. If no node can import accounts, stops and prints the line's number.
             """)
 
     private let file: String

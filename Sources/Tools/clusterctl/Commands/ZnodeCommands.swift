@@ -31,7 +31,7 @@ struct ZnodeListCommand: Command {
         operands: [ZnodePathArgument.operand],
         details: """
             The answer is linearizable: it includes every change that any client has seen before.
-            JSON: {path, through, stat, children}.
+            JSON: {path, through, stat, children}; through is the last applied log index.
             """)
 
     private let path: String
@@ -105,8 +105,8 @@ struct ZnodeStatCommand: Command {
         operands: [ZnodePathArgument.operand],
         details: """
             Transaction ids (zxid) are indexes of log entries, in hexadecimal as in ZooKeeper's
-            tools. Times are those of the group's clock. The answer is linearizable: it includes
-            every change that any client has seen before.
+            tools. Times are those that the group's leader has logged. The answer is linearizable:
+            it includes every change that any client has seen before.
             JSON: {path, through, stat}; zxids are decimal there, times are Unix milliseconds.
             """)
 

@@ -89,7 +89,7 @@ struct ErasureFile {
             guard error.isMissing else { throw .usage("\(error)") }
             return nil
         }
-        guard let bytes else { throw .bad("\(path) is larger than 1 GiB, so it is no such list") }
+        guard let bytes else { throw .bad("\(path) is over 1 GiB, too large for an erasure list") }
         return try decode(utf8(bytes.array), from: path)
     }
 

@@ -76,7 +76,7 @@ struct ErasureList {
                     let query = ErasureQuery(subject, of: group, from: position)
                     guard let page = try Self.ask(query, endpoints) else { return false }
                     guard page.next ?? .max > position else {
-                        throw .bad("the pages of \(group) do not move on from \(position)")
+                        throw .bad("the erasures of \(group) do not advance past \(position)")
                     }
                     add(page.erasures)
                     next = page.next

@@ -86,7 +86,7 @@ struct ExportCalls {
         var (last, stride, hasPassedEnd) = (first, UInt64(1), false)
         while stride > 0 {
             guard last - first < Self.lostEntriesMaximum else {
-                throw .bad("\(cursor.group) reads no entries: see \"clusterctl problems\"")
+                throw .bad("\(cursor.group) cannot read its entries: see \"clusterctl problems\"")
             }
             var probe = cursor
             probe.seq = SequenceNumber(last + stride - 1)

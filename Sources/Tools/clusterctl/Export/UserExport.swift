@@ -79,7 +79,7 @@ struct UserExport {
             }
             guard page["done"]?.bool != true else { return }
             guard let next = page["cursor"]?.string.map(PercentText.encode), next != cursor else {
-                throw .bad("the pages of the uploads do not move on")
+                throw .bad("the cursor of the uploads does not advance")
             }
             cursor = next
         }
@@ -129,7 +129,7 @@ struct UserExport {
                 continue
             }
             guard page.next == nil || page.next != cursor else {
-                throw .bad("the pages of the entries do not move on")
+                throw .bad("the cursor of the entries does not advance")
             }
             for text in page.entries {
                 try write(entry: try ExportCalls.parse(Bytes(text), from: "an entry"), to: &console)

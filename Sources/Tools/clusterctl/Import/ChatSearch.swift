@@ -108,7 +108,7 @@ struct ChatSearch {
         if same.count == 1 { return same[0] }
         let possible =
             candidates.filter { $0.verdict != .different }.map(Self.description)
-            + closed.map { "chat \($0), which begins alike but has none of its people" }
+            + closed.map { "chat \($0), with the same first line but other people" }
         guard !possible.isEmpty else { return nil }
         throw ControlFailure(
             chat.origin.failure(

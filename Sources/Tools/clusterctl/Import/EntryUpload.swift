@@ -200,7 +200,7 @@ struct EntryUpload {
         let (body, sent) = request()
         let answer = try target.attempt(.post, "\(chat.path)/import", body)
         if let refusal = answer.refusal, let first = batch.first {
-            throw ControlFailure.bad(refusal).prefixed("\(first.origin) or below")
+            throw ControlFailure.bad(refusal).prefixed("\(first.origin) or later")
         }
         var results = (answer.body["entries"]?.array ?? [])[...]
         for one in sent {

@@ -40,7 +40,8 @@ struct GroupUpdate {
     private mutating func addMembers() throws(ControlFailure) {
         for user in source.users(chat.members) where stored.roles[user] == nil {
             if kept.members.contains(user) {
-                upload.tally.note("people are in a chat there, but have left it here and stay out")
+                upload.tally.note(
+                    "people are members in the export, but have left in Rookery and stay out")
             } else if let owner = stored.owner, try upload.blockedUsers(of: [user]).contains(owner)
             {
                 upload.tally.note(
@@ -90,7 +91,8 @@ struct GroupUpdate {
                 former.contains(person.external) || listsEverybody && staying.contains(user)
             else { continue }
             guard staying.remove(user) != nil else {
-                upload.tally.note("people have left a chat there, but were added here and stay")
+                upload.tally.note(
+                    "people have left a chat in the export, but were added in Rookery and stay")
                 continue
             }
             if user == stored.owner, let heir = members.first(where: { stored.roles[$0] != nil }) {

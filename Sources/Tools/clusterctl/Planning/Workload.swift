@@ -41,7 +41,7 @@ struct Workload {
             case .receiptsPercent: (100, 0...100, "percent of messages with typing and receipts")
             case .connectsPerUserAndDay: (20, 0...1e4, "connections that each user opens in a day")
             case .notifiedPercent: (33, 0...1e4, "push notifications for 100 messages")
-            case .tlsPercent: (100, 0...100, "percent of connections whose TLS the nodes do")
+            case .tlsPercent: (100, 0...100, "percent of connections with TLS to the nodes")
             case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
             case .replicas: (3, 1...7, "replicas of each group")
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
@@ -52,7 +52,7 @@ struct Workload {
                     0, 0...Double(Limits.nodesMaximum),
                     "nodes of the cluster; 0 for as many as it needs"
                 )
-            case .messageGroups: (0, 0...1_024, "message groups at first; 0 for two on each node")
+            case .messageGroups: (0, 0...1_024, "initial message groups; 0 for two per node")
             }
         }
 

@@ -61,7 +61,7 @@ struct BucketCommandTests {
         for words in [["on", Self.address], ["check", "--accept-loss"]] {
             let (status, _, errors) = cluster.run(["bucket"] + words)
             #expect(status == .bad && errors.contains("n2: no key"))
-            #expect(errors.contains("n3: the server is not that of n1"))
+            #expect(errors.contains("n3: uses another S3 server than n1"))
         }
         #expect(bodies(of: "on", in: cluster).isEmpty && bodies(of: "parts", in: cluster).isEmpty)
     }

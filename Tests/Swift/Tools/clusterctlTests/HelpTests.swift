@@ -80,7 +80,7 @@ struct HelpTests {
         #expect(output(of: ["help", "groups"]).contains("\n  \(view)  "))
         #expect(
             output(of: ["help"] + view.split(separator: " ").map(String.init)).contains(
-                "Adds to \"groups\""))
+                "Like \"groups\", with"))
     }
 
     @Test("the help of ring promises arcs, which it shows, and no count of users")

@@ -152,7 +152,7 @@ struct NodeCommandTests {
     @Test("a refusal names the nodes that leave all the same")
     func removesSome() throws {
         let (status, _, errors) = try Self.fiveNodes().run("node", "remove", "--zone", "b")
-        #expect(status == .bad && errors.hasPrefix("the order stands for n3, but not for n4"))
+        #expect(status == .bad && errors.hasPrefix("accepted for n3, but not for n4"))
     }
 
     @Test(
