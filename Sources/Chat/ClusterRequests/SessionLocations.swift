@@ -5,7 +5,8 @@ import Base
 ///
 /// A link is this node's connection to another node, and is numbered by its index in `links`. Each
 /// session is stored as a pair of its user and a 16-bit tag. The tag has the number of the link to
-/// the session's node, and a bit that says whether the socket is open.
+/// the session's node, and a bit that says whether the socket is open. A session outlives its
+/// socket for a while, so that its client can resume it.
 ///
 /// Losing a link only marks its number as lost, so it is quick even if all nodes of a zone fail at
 /// once. The link's sessions stay until a sweep removes them. Each step of the sweep handles one

@@ -1,7 +1,8 @@
 public import Base
 
-/// One message group's share in a user's badge, the unread total on the app's icon. The badge may
-/// need a correction when one of the counted chats changes.
+/// What one message group has counted for a user's badge, the unread total on the app's icon. The
+/// group's leader remembers this, so that it can push a corrected badge when one of the counted
+/// chats changes.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
     /// The chats that the group's leader has counted for the total.

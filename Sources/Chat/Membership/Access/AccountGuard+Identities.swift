@@ -8,6 +8,7 @@ internal import MembershipWire
 // Connect provider. These vouch for the user with an assertion, which is a signed token.
 // `announce` tells the user's other log-ins, hooks and the user's e-mail address of a change.
 extension AccountGuard {
+    /// The identity that has created the account, if any, and then those that were linked later.
     private var identities: [OutsideIdentity] { access.identities(after: app.external) }
 
     /// The identities with which the user can be expected to log in. An id that an import gave
@@ -15,7 +16,8 @@ extension AccountGuard {
     /// server keys and the operator all identities count, since they know which of their ids work.
     func waysIn(for caller: Caller) -> [OutsideIdentity] {
         identities.filter {
-            // `firstIssuer` is set by a log-in with the identity that has created the account.
+            // `firstIssuer` is set by a log-in with the identity that has created the account. An
+            // identity that was linked later, or that belongs to an issuer, is not from an import.
             caller == .trusted || access.firstIssuer != nil || $0.linked != nil || $0.isIssuers
         }
     }

@@ -16,9 +16,10 @@ public enum PartitionCommand: Hashable, Sendable {
     /// Changes nothing. The reply names this version of the chat, so the caller waits until the
     /// message group has applied it.
     case awaitChange(FoundChat)
-    /// Records that an account was erased, or that a deleted chat was purged. Every membership
-    /// group gets this command, because any of them may have had the name, a push token or the
-    /// title in its log and snapshots.
+    /// Tells a membership group that an account was erased, or that a deleted chat was purged. Any
+    /// group may still have the name, a push token or the title in its log and snapshots. The group
+    /// counts these commands, and its replicas take a higher count as the sign to replace those
+    /// files.
     case countErasure
     /// These accounts are deleted, so they must no longer count towards the limit of a list, such
     /// as a user's blocks or a chat's bans.
@@ -46,8 +47,9 @@ public enum PartitionReply: Hashable, Sendable {
     /// external id, and has forwarded the command to the partition that must execute it. That
     /// partition keeps the result for five minutes, and the caller polls for it there.
     case claimed
-    /// Nothing has changed. One of these chats, which other membership groups store, may have
-    /// exactly the wanted members. The call must check them, and send the command again.
+    /// Nothing has changed. The call creates a group chat only if none has exactly the same
+    /// members, and one of these chats, which other membership groups store, may have them. The
+    /// call must check these chats, and send the command again.
     case search([ChatID])
 }
 

@@ -29,8 +29,8 @@ struct PageReading: EntryReading {
         guard let (start, range) = bounds else { return true }
         let flushedHead = history.flushedEnd.head.rawValue
         guard start > flushedHead else { return false }
-        // A thread may have too few replies to fill the page, so its page may never reach flushed
-        // entries.
+        // A thread's replies may all be in memory even if they do not fill the page. Their number
+        // therefore does not tell whether the page reaches flushed entries, so it is tried.
         if case .replies = threads { return true }
         let othersCount = UInt64(entriesMaximum - 1)
         let earlierCount = othersCount - min(othersCount / 2, range.upperBound - start)

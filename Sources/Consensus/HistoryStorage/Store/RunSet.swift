@@ -225,9 +225,13 @@ struct RunSet: Sendable {
     /// unconfirmed ones. An unconfirmed file must go in three cases:
     ///
     /// - A purge would have to rewrite it.
-    /// - It has no flush after `end`, so a start with a snapshot at `end` would trust it.
+    /// - It has no flush after `end`, so a start with a snapshot at `end` would trust it. Which
+    ///   files were unconfirmed is not stored.
     /// - Its lineage (the id of the group's first flush) differs, so such a start would refuse to
     ///   run.
+    ///
+    /// - Parameter end: the last flush of the replica's state, or of the received snapshot that it
+    ///   is about to install.
     mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name

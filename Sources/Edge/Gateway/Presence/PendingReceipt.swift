@@ -47,6 +47,8 @@ struct PendingReceipt: Sendable {
         guard !rest.isEmpty else { return }
         // `select` records the read position as sent, although it is withheld. That is harmless for
         // a recipient with read receipts off, who gets no other member's read position either.
+        // Other recipients get here only for a mark with `delivered`, which in a summary never has
+        // a read position.
         let others = sessions.select(audience, of: rest, for: mark, in: table)
         if let delivered = mark.delivered, !others.isEmpty {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))

@@ -42,10 +42,14 @@ extension ClusterTables {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
         else { return nil }
+        // Both maps give the membership group of each partition: the first as the tables have it,
+        // and the second as this node routes its requests.
         let serving = Set(
             [GroupNumbers.coordination] + (publishedAccounts ?? accounts).membershipGroups)
         return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
+            // The voters that the group's leader has reported. Further nodes may be voters if a
+            // change of voters has not been reported yet.
             planned.lastVoters = voters[group.id] ?? []
             if format.has(.formerVoters) {
                 planned.possibleVoters =
