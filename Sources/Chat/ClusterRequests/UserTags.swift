@@ -1,6 +1,7 @@
 import Base
 
-/// A set of pairs of a user and a 16-bit tag, in slots of four bytes.
+/// A set of pairs of a user and a 16-bit value, the tag, in slots of four bytes. The caller gives
+/// the tags their meaning, such as a counter or the node on which the user has a session.
 ///
 /// User ids are mostly dense. So each range of 65,536 ids has a hash table of its own, a segment,
 /// which stores only the low 16 bits of an id. All tags of a user lie side by side, so an access
@@ -17,10 +18,12 @@ struct UserTags: Sendable {
 
     /// A table with linear probing, whose size is a power of two. A quarter or more stays free.
     private struct Segment: Sendable {
+        /// The lowest id of the segment's range.
         let first: UserID
         var slots = [Slot](repeating: Slot(), count: 4)
         var count = 0
 
+        /// The slot at which the search for an id begins, by Fibonacci hashing.
         func home(of lowBits: UInt16) -> Int {
             (Int(UInt32(lowBits) &* 0x9E37_79B9) &* slots.count) >> 32
         }

@@ -10,6 +10,7 @@ public enum MembershipCommand: Hashable, Sendable {
     case openDevice(user: UserID, device: DeviceID?, label: String)
     case createDirect(actor: UserID, other: UserID)
     case createGroup(CreateGroup)
+    /// Adds a user to a group chat, or changes a member's role.
     case setMember(actor: UserID, chat: ChatID, user: UserID, role: ChatRole?)
     case removeMember(actor: UserID, chat: ChatID, user: UserID)
     case group(GroupCommand)
@@ -20,15 +21,19 @@ public enum MembershipCommand: Hashable, Sendable {
     /// Records when these users, whose last socket has closed, were last online.
     case seen([LastSeen])
     indirect case app(AppCommand)
+    /// Invalidates all tokens, or repairs the state after a loss of log entries.
     case timeline(TimelineCommand)
     case privacy(PrivacyCommand)
+    /// These members have written in a chat or read it, which accepts it if it is a chat request.
     case answered([AnsweredChat])
     /// Lets a caller wait for changes that are still in the outbox; it changes nothing itself.
     /// Among the chats above `after` and up to `through`, it finds the last one with a pending
     /// change by this user. The reply names that chat's latest change.
     case awaitChanges(by: UserID, after: ChatID, through: ChatID)
+    /// The commands that exist because a cluster can have several membership groups.
     indirect case partition(PartitionCommand)
     indirect case keyPackages(KeyPackageCommand)
+    /// Logs in to an account, or changes who can log in.
     indirect case access(AccessCommand)
 }
 
@@ -37,6 +42,7 @@ public struct CreateGroup: Hashable, Sendable {
     public var title: String
     /// The order and duplicates do not matter. The actor need not be listed.
     public var members: [UserID]
+    /// Whether members who join later can read earlier messages.
     public var history: HistoryAccess
     /// Whether to return an existing group chat that has exactly these members.
     public var reuses: Bool
@@ -132,6 +138,8 @@ extension CreateGroup: ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(actor, title, members)
+        // `settings`, `isByKey` and `isSealed` were added later. Each begins with a tag of its own,
+        // and is left out if it is nil or false.
         if let settings { writer.write(tag: Self.settingsTag, settings) }
         writer.writeKeyMark(if: isByKey)
         if isSealed { writer.write(tag: ByteWriter.additionTag) }

@@ -2,11 +2,12 @@ public import Base
 
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
+    /// About the accounts and server keys of apps, or about moderation.
     case app(AppQuery)
     /// `name` can also be a confirmed e-mail address.
     case account(name: String)
     case user(UserID)
-    /// The newest chats of `user` that this group has.
+    /// The newest of the user's chats, as far as this membership group stores them.
     case chats(user: UserID)
     case chat(ChatID)
     /// The members and all settings of a chat.
@@ -15,9 +16,12 @@ public enum MembershipQuery: Hashable, Sendable {
     /// For each chat after `after`, the oldest change that its message group has not applied, in
     /// order of chats. A new leader starts by sending these.
     case outbox(after: ChatID, limit: UInt16)
+    /// Asks for the numbers of users, of chats and of changes in the outbox.
     case counts
-    /// Where the chats of `user` are, and what has changed for the user after `since`.
+    /// Asks in which partitions the chats of `user` are, and what has changed for the user after
+    /// `since`.
     case chatList(user: UserID, since: LogIndex)
+    /// The revocations of tokens that this group has committed after the log index.
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
     case awaitRevocations(RevocationScope)
@@ -25,25 +29,32 @@ public enum MembershipQuery: Hashable, Sendable {
     case friends(of: UserID)
     case blocked(by: UserID)
     case profiles([UserID])
-    /// All keys, or the value of one.
+    /// Reads the values that only the user's own devices can read: all their keys, or the value of
+    /// one key.
     case data(of: UserID, key: String?)
+    /// What has changed for the user after `since`, such as friendships, for sessions that may have
+    /// missed it.
     case updates(of: UserID, since: LogIndex)
     case settings(of: UserID, ChatID)
     /// Asks for those of the listed users whose presence the user `to` may see.
     case visible([UserID], to: UserID)
     /// Asks which of these users neither send nor get `read` receipts.
     case privateReaders(among: [UserID])
-    /// The profiles of the users in a list, without `about` and `data`.
+    /// Like `profiles`, but without `about` and `data`. It is for the users that a list names, such
+    /// as the authors of messages.
     case people([UserID])
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])
+    /// Asks how and on which devices these users want push notifications.
     case pushRecipients(among: [UserID], at: WallTime)
-    /// Like `pushRecipients`, with each user's blocks and cleared chats.
+    /// Like `pushRecipients`, with each user's blocks, and the chats whose old messages the user
+    /// has hidden.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
+    /// Needed only because a cluster can have several membership groups.
     indirect case partition(PartitionQuery)
     case logIns(of: UserID)
-    /// `user` and `PrivacyQuery.choices` in one look-up.
+    /// The account and its privacy settings in one look-up.
     case ownAccount(UserID)
 }
 

@@ -1,10 +1,10 @@
 public import Base
 public import ChatTypes
 
-/// A command that `apply` has refused, and the words for its refusal.
+/// A command that the state machine has refused. It provides the text of the error.
 ///
 /// A refusal carries no text, because nodes of every release must read it. The node that asked
-/// derives the words from its own command and from the limits in force.
+/// derives the text from its own command and from the limits in force.
 public struct RefusedCommand: Sendable {
     private typealias Bounds = MembershipBounds
 
@@ -12,7 +12,8 @@ public struct RefusedCommand: Sendable {
     private let limits: MachineLimits
 
     public init(_ command: MembershipCommand, under limits: MachineLimits) {
-        // Apps create chats under the same rules as users.
+        // An app's command that creates a chat, or a command that may make a chat request, has the
+        // limits and rules of its plain form. So that form provides the text.
         self.command =
             switch command {
             case .app(let app): app.newChat?.plain ?? command
@@ -27,7 +28,8 @@ public struct RefusedCommand: Sendable {
 
     // MARK: Limits
 
-    /// The limit of every command. The node checks it before the command is proposed.
+    /// The limit on the size of every command. The node checks it before the command is proposed.
+    /// It is also the limit that is reported for a command that can reach no other.
     public static let sizeLimit = ReachedLimit(of: .request, Limits.commandBytesMaximum, "bytes")
     /// The limit that causes the refusal `tooLarge`.
     public static let valueLimit = ReachedLimit(
@@ -35,34 +37,34 @@ public struct RefusedCommand: Sendable {
 
     /// After the refusal `limitReached`, the query that finds out which limit was reached. Nil if
     /// no query is needed or none can tell.
-    public var limitQuery: MembershipQuery? { suspects.query }
+    public var limitQuery: MembershipQuery? { candidates.query }
 
     /// The limit that has caused `limitReached`, or all candidates if that cannot be told.
     ///
     /// - Parameter answer: the answer to `limitQuery`; nil if there is none.
     public func reachedLimits(knowing answer: MembershipAnswer?) -> [ReachedLimit] {
-        let suspects = suspects
-        guard let isFull = answer.flatMap(Self.isFull), let first = suspects.limits.first else {
-            return suspects.limits
+        let candidates = candidates
+        guard let isFull = answer.flatMap(Self.isFull), let first = candidates.limits.first else {
+            return candidates.limits
         }
-        return isFull ? [first] : Array(suspects.limits.dropFirst())
+        return isFull ? [first] : Array(candidates.limits.dropFirst())
     }
 
     /// The limits that the command can reach. If there are several, the query tells whether the
     /// first one is reached.
-    private typealias Suspects = (limits: [ReachedLimit], query: MembershipQuery?)
+    private typealias Candidates = (limits: [ReachedLimit], query: MembershipQuery?)
 
-    private var suspects: Suspects {
+    private var candidates: Candidates {
         guard command.encoded().count <= Limits.commandBytesMaximum else {
             return ([Self.sizeLimit], nil)
         }
         switch command {
         case .createDirect(let actor, let other):
             return ([Self.chats(of: .caller), Self.chats(of: .user(other))], .chatList(of: actor))
-        case .createGroup(let group): return suspects(of: group)
-        case .setMember(_, _, let user, _): return suspects(adding: user)
-        case .group(let command): return suspects(of: command)
-        case .account(let command): return Self.suspects(of: command)
+        case .createGroup(let group): return candidates(of: group)
+        case .setMember(_, _, let user, _): return candidates(adding: user)
+        case .group(let command): return candidates(of: command)
+        case .account(let command): return Self.candidates(of: command)
         case .app(.createKey):
             let all = ReachedLimit(of: .cluster, AppBounds.keysMaximum, "server keys")
             let own = ReachedLimit(of: .bot, AppBounds.botKeysMaximum, "server keys")
@@ -83,11 +85,11 @@ public struct RefusedCommand: Sendable {
         }
     }
 
-    private func suspects(adding user: UserID) -> Suspects {
+    private func candidates(adding user: UserID) -> Candidates {
         ([Self.chats(of: .user(user)), members], .chatList(of: user))
     }
 
-    private func suspects(of group: CreateGroup) -> Suspects {
+    private func candidates(of group: CreateGroup) -> Candidates {
         let all = group.allMembers
         guard all.count <= limits.chatMembersMaximum else { return ([members], nil) }
         let others = all.filter { $0 != group.actor }
@@ -100,10 +102,10 @@ public struct RefusedCommand: Sendable {
         return (found, isMember && found.count > 1 ? .chatList(of: group.actor) : nil)
     }
 
-    private func suspects(of command: GroupCommand) -> Suspects {
+    private func candidates(of command: GroupCommand) -> Candidates {
         switch command.change {
         case .join: return ([Self.chats(of: .caller), members], .chatList(of: command.actor))
-        case .setMember(let user, _): return suspects(adding: user)
+        case .setMember(let user, _): return candidates(adding: user)
         case .silence:
             return ([ReachedLimit(of: .chat, GroupExtras.silencesMaximum, "silenced users")], nil)
         case .ban: return ([ReachedLimit(of: .chat, GroupExtras.bansMaximum, "banned users")], nil)
@@ -119,7 +121,7 @@ public struct RefusedCommand: Sendable {
         }
     }
 
-    private static func suspects(of command: AccountCommand) -> Suspects {
+    private static func candidates(of command: AccountCommand) -> Candidates {
         if case .requestFriend(let other) = command.change {
             let both = [.caller, .user(other)].map { (holder: ReachedLimit.Holder) in
                 ReachedLimit(of: holder, Bounds.friendsMaximum, "friends and open requests")
@@ -140,8 +142,9 @@ public struct RefusedCommand: Sendable {
     /// tell.
     private static func isFull(_ answer: MembershipAnswer) -> Bool? {
         if case .chatList(let list) = answer {
-            // A list beyond the limit contains chats with deleted accounts, which do not count. The
-            // answer does not say how many there are.
+            // Chat requests do not count towards the limit, and neither do chats with deleted
+            // accounts. The answer does not show the latter. So a list that is longer than the
+            // limit must have some, and may or may not be full.
             let limit = Bounds.chatsMaximum + list.values.count { $0.request != nil }
             return list.count > limit ? nil : list.count == limit
         }
@@ -179,8 +182,8 @@ public struct RefusedCommand: Sendable {
         return FieldRules.rule(of: field)
     }
 
-    /// The rule that causes the refusal `notAllowed`. Nil where a block may be the cause, which the
-    /// caller must not learn.
+    /// The rule that causes the refusal `notAllowed`. Nil where the cause may be that another user
+    /// has blocked the caller, who must not learn that.
     public var permission: String? {
         switch command {
         case .removeMember: return Self.removalRule
@@ -192,7 +195,7 @@ public struct RefusedCommand: Sendable {
                 return
                     "admins of a group may set the expiry, and those who may write in a direct chat"
             case .edit(let edit) where edit.settings.data != nil:
-                return "admins of a group may do this, and in a direct chat data must come alone"
+                return "admins of a group may set data; in a direct chat, set no other field"
             case .edit, .createInvite, .revokeInvite, .unban:
                 return "only admins of a group may do this"
             case .setMember where !command.isByKey: return nil

@@ -1,13 +1,15 @@
 public import Base
 
-/// The chats of one message group that its leader has counted in the unread total on a user's app
-/// icon.
+/// What one message group has counted for a user's badge, the unread total on the app's icon. The
+/// group's leader remembers this, so that it can push a corrected badge when one of the counted
+/// chats changes.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
+    /// The chats that the group's leader has counted for the total.
     public let chats: [ChatID]
-    /// The chats, and the senders in `blocked`, that the total has left out. Both lists are
-    /// ascending.
+    /// The chats that the total has left out, such as muted ones, ascending.
     public let uncounted: [ChatID]
+    /// The blocked senders whose messages the total has left out, ascending.
     public let blocked: [UserID]
 
     public init(of shown: ShownChats, chats: [ChatID]) {

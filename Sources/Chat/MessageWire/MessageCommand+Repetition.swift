@@ -12,7 +12,8 @@ extension MessageCommand {
         case .post(let post): post.isRepeatable
         case .attachment(let command): command.isRepeatable
         case .expiry(let command): command.isRepeatable
-        // Versions and source ids identify a retry.
+        // A retry is recognised by the change's version, or by the entries' ids in the system from
+        // which they are imported.
         case .change, .importEntries: true
         // No command undoes these.
         case .mark, .moveHook, .erase, .purge: true
@@ -36,12 +37,16 @@ extension Post {
 extension AttachmentCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
-        // Ids are random, so a late retry brings back at most an empty upload.
+        // An attachment's id is random and is not used again. At worst, a late `create` after a
+        // `delete` brings the upload back without its bytes.
         case .create, .append, .delete: true
-        // At worst, a late retry keeps an attachment until the leader next checks its claims. It
-        // ends no later claim, and no hold of another call.
+        // Claims and holds are references that keep an attachment alive. A claim lasts, and a hold
+        // is for one call of the API. At worst, a late retry keeps an attachment until the leader
+        // next checks for unused claims. It never removes a later claim, or the hold of another
+        // call.
         case .claim, .release, .hold, .withdraw: true
-        // `turnOn` and `turnOff` undo each other, and so do the steps `copied` and `recopy`.
+        // Commands about the S3 bucket undo each other: `turnOn` and `turnOff`, and also `copied`,
+        // which records parts as uploaded, and `recopy`, which has them uploaded again.
         case .bucket: false
         }
     }
@@ -51,8 +56,9 @@ extension ExpiryCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
         case .tick, .purge, .purgeExpired, .date, .releaseFiles, .forgetDeletedChats: true
-        // A late retry would accept a later jump of the clocks, or forget attachments that a later
-        // purge has listed again.
+        // With `acceptTime`, an operator confirms one jump of the clocks, and a late retry would
+        // confirm a later jump too. `forgetFiles` takes attachments off the list of those to
+        // release, and a late retry would take them off after a later purge has listed them again.
         case .acceptTime, .forgetFiles: false
         }
     }

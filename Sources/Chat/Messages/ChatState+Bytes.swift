@@ -17,6 +17,7 @@ extension ChatState {
     /// minute on.
     private var firstMinuteOfIDs: Int64 {
         guard entries.ord > 0 else { return 0 }
+        // `ord` counts the messages, so the first entry with the final `ord` is the last message.
         let last = (1..<entries.count + 1).lowerBound {
             entries.ord(at: SequenceNumber(UInt64($0))) < entries.ord
         }
@@ -25,7 +26,8 @@ extension ChatState {
             0, time.advanced(byMilliseconds: -MessageKey.behindMilliseconds).milliseconds / 60_000)
     }
 
-    /// Roughly what `encode` writes. Members seldom have many own messages after `read`.
+    /// Roughly what `encode` writes. It assumes 128 bytes for a member, which is too little only if
+    /// the member has written many messages after their read position.
     var encodedBytesEstimate: Int {
         128 + title.utf8.count + entries.bytesCount + changes.count * 8 + members.count * 128
     }
@@ -37,11 +39,15 @@ extension ChatState {
             chat: try reader.read(), kind: try reader.read(), history: try reader.read(),
             title: try reader.readCountedText())
         changedAt = try reader.read()
+        // Skips `firstMinuteOfIDs`.
         _ = try reader.read(Int64.self)
         let entriesCount = try reader.read(UInt32.self)
         var mentioning: [SequenceNumber] = []
-        // Used only for lookups, so its order does not matter.
+        // A client id contains the time at which it was made. These are each user's newest such
+        // time, which helps to detect retries. Used only for lookups, so the order does not matter.
         var newestIDs: [UserID: WallTime] = [:]
+        // The members as of the entry that is being read. An imported message can have an author
+        // who is not among them.
         var present: Set<UserID> = []
         for _ in 0..<entriesCount {
             let entry = try ChatEntry(contentFrom: &reader)
@@ -54,8 +60,8 @@ extension ChatState {
             } else if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
                 newestIDs[entry.from] = time
             }
-            recordComingsAndGoings(in: entry)
-            followGroupRules(in: entry)
+            updateFormerMembers(in: entry)
+            updateGroupRules(in: entry)
             for user in entry.users where entry.kind == .leave {
                 newestFormerID = max(newestFormerID, newestIDs.removeValue(forKey: user) ?? .zero)
             }
@@ -74,6 +80,7 @@ extension ChatState {
             members.append(member)
         }
         membersDidChange()
+        // Rebuild the unread mentions, from the lowest read position on.
         let read = members.lazy.map(\.read).min() ?? head
         for seq in mentioning where seq > read {
             let entry = entries.entry(at: seq)
@@ -84,8 +91,11 @@ extension ChatState {
         }
     }
 
+    /// Adds an entry that was read from a snapshot, after checking that its fields fit its kind.
     mutating func appendStored(_ entry: ChatEntry, _ reader: ByteReader) throws(DecodeFailure) {
         let amendment = entry.amendment
+        // The kind that the fields imply. What a user posts is a message unless it has an
+        // amendment, which makes it an edit, a deletion, a reaction or a pin.
         let kind = entry.kind.hasClientID || amendment != nil ? .init(amendment) : entry.kind
         try reader.expect(
             entry.kind == kind && kind.hasBody == (entry.body != nil)
@@ -95,6 +105,7 @@ extension ChatState {
         append(entry)
     }
 
+    /// Checks `changes`, which has the `seq` of each change of the members or settings.
     private func checkChanges(_ reader: ByteReader) throws(DecodeFailure) {
         var previous = SequenceNumber.zero
         for seq in changes {

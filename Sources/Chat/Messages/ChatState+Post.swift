@@ -3,6 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
+// Checks messages and adds them to a chat. A `member` of type `Int` is an index into `members`.
+// `findings` are what the leader has read in history files for the command, because applying a
+// command reads no file.
+
 extension ChatState {
     /// The acknowledgement of a message lists its recipients only in chats with up to this many
     /// members.
@@ -48,6 +52,7 @@ extension ChatState {
         let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
         let lifetime = append(message: entry, to: thread, rules.expiry)
+        // A handshake is an MLS commit or proposal.
         if post.isHandshake {
             recordCommit(in: post, under: rules)
         } else {
@@ -62,15 +67,18 @@ extension ChatState {
         return outcome
     }
 
-    /// Records the newest message for unread counts and mentions. If it is a reply in a thread, it
-    /// returns the indexes of its sender and of the members to whom it is relevant.
+    /// Records the newest message for unread counts and mentions. If it is a reply in a thread,
+    /// this returns the indexes in `members` of its sender and of the members to whom it is
+    /// relevant.
     private mutating func recordRecipients(
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
     ) -> [Int] {
         let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
         if post.body.hasMentions {
+            // A mention does not count for users who have blocked the sender.
             let blockers = post.extras?.blockers ?? []
             recordMentions(in: post.body, of: message, except: blockers, under: rules)
+            // Older rules record the author of a mention only if `blockers` is not empty.
             if rules.has(.mentionAuthors) || !blockers.isEmpty {
                 authors.record(head, by: post.sender)
             }
@@ -108,7 +116,8 @@ extension ChatState {
         return thread
     }
 
-    /// Adds a checked message. Returns its lifetime; nil for an MLS commit or proposal.
+    /// Adds a checked message. Returns its lifetime, which decides when it expires; nil for an MLS
+    /// commit or proposal.
     @discardableResult
     mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
     {
@@ -119,6 +128,7 @@ extension ChatState {
         var entry = message
         let seconds = groupRules?.read { $0.settings.expireSeconds }
         let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
+        // The entry stores its lifetime only if that does not follow from its time alone.
         if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
         if let thread { append(entry, to: thread) } else { append(entry) }
         return lifetime
@@ -126,6 +136,10 @@ extension ChatState {
 
     /// The fast path for a message with only a text. It adds the message if that is new, breaks no
     /// rule and needs no further fields. Otherwise it returns nil and changes nothing.
+    ///
+    /// `recent`, the list behind the unread counts, is shortened after each batch of
+    /// `recentMessagesCount` messages, which changes the state of all members. So this also returns
+    /// nil for the last message of a batch.
     mutating func post(
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -178,14 +192,15 @@ extension ChatState {
     }
 
     /// Checks the post's client id. Returns the first answer for a retry, a refusal, or nil if the
-    /// post may go on. A post with an `unseenAttachment` succeeds only as a retry.
+    /// post may go on. The gateway sets `unseenAttachment` if the post names an attachment that its
+    /// sender may not see. Such a post succeeds only as a retry.
     @inline(__always)
     func outcome(ofIDIn post: Post, at now: WallTime, knowing findings: Findings) -> MessageOutcome?
     {
         let refusal = post.clientID.refusal(at: now)
         switch refusal {
-        // An id that now seems too early may have been accepted while log time was ahead. The first
-        // answer then still holds.
+        // An id whose time now lies too far in the future may have been accepted while log time was
+        // ahead. The first answer then still holds.
         case nil, .clientIDEarly?:
             if isPlanted(.repeatAppendedAgain) { break }
             if let original = findings.original ?? original(of: post, at: now) {
@@ -206,8 +221,9 @@ extension ChatState {
         return index.position(of: MessageKey(sender: post.sender, id: id), in: entries) == nil
     }
 
-    /// Records the sender's client id, and applies the post's `seen`. Call it before adding the
-    /// entry, so that `seen` cannot cover the new entry.
+    /// Records the sender's client id, and moves the read position to the post's `seen`, the last
+    /// entry that the sender's device has displayed. Call this before adding the entry, so that
+    /// `seen` cannot cover the new entry.
     ///
     /// - Parameter member: nil for a server key whose bot is not a member.
     /// - Returns: how `seen` has moved the member's positions.
@@ -227,6 +243,8 @@ extension ChatState {
         return raise(member, to: mark, at: position.index, under: rules, knowing: findings)
     }
 
+    /// Records the time of the member's newest client id. The member's first post also accepts a
+    /// chat request, which the effect `answered` reports.
     @inline(__always)
     private mutating func recordClientID(
         _ key: MessageKey, of member: Int, _ rules: MessageRules,
@@ -243,8 +261,9 @@ extension ChatState {
         func position(of id: ClientMessageID) -> SequenceNumber? {
             index.position(of: MessageKey(sender: post.sender, id: id), in: entries)
         }
-        // Skip expired ids and choose the oldest entry, as the leader's lookup in flushed entries
-        // does. The answer then does not depend on when the group has flushed.
+        // An id that is derived from an `Idempotency-Key` changes each day, so an earlier attempt
+        // may have another id. Skip expired ids and choose the oldest entry, as the leader's lookup
+        // in flushed entries does. The answer then does not depend on when the group has flushed.
         let found =
             post.hasDerivedID
             ? post.idsOfAttempts.filter { !$0.isExpired(at: now) }.compactMap(position).min()
@@ -254,7 +273,7 @@ extension ChatState {
         return Findings.Original(entries.entry(at: seq), repeatedBy: post)
     }
 
-    /// The answer to the first attempt, or a conflict if the content differs.
+    /// The answer that the first attempt got, or a conflict if the content differs.
     private func answer(_ original: Findings.Original) -> MessageOutcome {
         guard original.match != .different else { return .refused(.clientIDConflict) }
         var posted = Posted(
@@ -264,6 +283,8 @@ extension ChatState {
         return MessageOutcome(.posted(posted))
     }
 
+    /// Why the chat refuses this body; nil if it does not.
+    ///
     /// - Parameter member: nil for a server key.
     func refusal(
         of body: MessageBody, by member: Int?, under rules: MessageRules

@@ -2,17 +2,23 @@ public import Base
 internal import ChatTypes
 public import MessageWire
 
-// Answers queries. A query that reads entries becomes an `EntryReading`, which a worker can run.
-// The user's rights are checked when that reading is made.
+// Answers queries. A query that reads entries becomes a *reading* (`EntryReading`): a prepared
+// read, which a worker thread can run. The user's rights are checked when the reading is created.
+// The queries whose names begin with `shown` leave out what the user has hidden: cleared messages,
+// and those of blocked senders.
 extension MessageMachine {
     enum Response {
         case now(MessageAnswer)
         case reading(any EntryReading)
     }
 
-    /// Bounds `badges` on a node without hooks or push services, where nothing calls `takeBadges`.
+    /// A badge is the unread total on the app's icon. `badges` records which chats were counted for
+    /// it, until the node takes them for its notifications. This limit bounds the list on a node
+    /// without hooks or push services, where nothing takes them.
     private static let badgesMaximum = 16_384
 
+    /// Like `respond`, but it also updates what is not replicated: the cache of chat lists,
+    /// `badges`, and the count of unflushed bytes that searches have scanned.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
         if case .success(.search) = decoded { return serve(search: decoded) }
@@ -38,8 +44,9 @@ extension MessageMachine {
         }
     }
 
-    /// Only notifications ask for these totals, and put them on the app's icon. So the counted
-    /// chats are recorded in `badges`, for later corrections.
+    /// Answers with users' unread totals. Only push notifications ask for them, to set the badge.
+    /// So the counted chats are recorded in `badges`: when one of them changes, the badge may need
+    /// a correction.
     private mutating func serve(totalsOf users: [ShownChats]) -> MachineResponse {
         let reading = totals(of: users)
         for (shown, totals) in zip(users, reading.users) where badges.count < Self.badgesMaximum {
@@ -52,6 +59,8 @@ extension MessageMachine {
 
     public mutating func takeBadges() -> [BadgeShare] { exchange(&badges, with: []) }
 
+    /// Answers at once if that is quick and needs no history file. Otherwise it returns the reading
+    /// for a worker.
     public func respond(to query: Bytes) -> MachineResponse { respond(to: Self.decode(query)) }
 
     private func respond(to query: Result<MessageQuery, DecodeFailure>) -> MachineResponse {
@@ -139,7 +148,10 @@ extension MessageMachine {
         }
     }
 
-    /// Answers the queries that members and server keys share. Nil for all others.
+    /// Answers the queries that members and server keys share. Nil for all other queries.
+    ///
+    /// - Parameter isByKey: whether the user is the bot of a server key, which need not be a
+    ///   member.
     private func response(to query: MessageQuery, isByKey: Bool) -> Response? {
         switch query {
         case .page(let chat, let user, let anchor, let limit):
@@ -174,6 +186,7 @@ extension MessageMachine {
         }
     }
 
+    /// Whether the query's chats belong to this group's partitions.
     private func isHere(_ query: MessageQuery) -> Bool {
         if case .heads(_, let chats, _) = query { return chats.allSatisfy(isHere) }
         return query.chat.map(isHere) ?? true
@@ -187,7 +200,8 @@ extension MessageMachine {
         var reading = PageReading(
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
-        // Threads are stored in the tree of amendments, so a chat without that tree has none.
+        // The tree that indexes a chat's edits and reactions also indexes its threads. So a chat
+        // without that tree has no threads.
         if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {
@@ -197,6 +211,7 @@ extension MessageMachine {
         return .reading(reading)
     }
 
+    /// Reads the MLS welcomes for one device or, without a recipient, the chat's MLS GroupInfos.
     private func welcomes(
         in chat: ChatID, of user: UserID, for recipient: CommitWelcome.Recipient?
     ) -> Response? {

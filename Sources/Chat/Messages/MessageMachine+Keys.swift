@@ -28,8 +28,8 @@ extension ChatTable {
 }
 
 extension MessageMachine {
-    /// The row of one chat as a server key sees it. If the key's bot is not a member, nothing is
-    /// unread and `read` is 0.
+    /// What a chat list shows of one chat (its row), as a server key sees it. If the key's bot is
+    /// not a member, nothing is unread and the read position is 0.
     func row(of chat: ChatID, forKeyOf bot: UserID, without hidden: HiddenMessages) -> HeadsReading?
     {
         chats.withChat(chat, for: bot, isByKey: true) { stored in
@@ -61,6 +61,7 @@ extension ChatState {
     /// key cannot encrypt for them.
     func admitsKey(with post: Post) -> Bool {
         guard post.isByKey else { return false }
+        // A chat has `recent` once it follows the rules of format 4.
         return post.isRemoval || recent != nil && kind == .group && !takesOnlyCiphertext
     }
 
@@ -70,7 +71,9 @@ extension ChatState {
         post.isByKey && recent != nil ? .notAllowed : .notFound
     }
 
-    /// Records that a server key adds an entry although its bot is not a member.
+    /// Records that a server key adds an entry although its bot is not a member. The bot is treated
+    /// like a former member, so that retries of the post are recognised and an export of the bot's
+    /// data finds this chat.
     mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
         if !post.isRemoval { recordFormerAuthor(post.sender) }

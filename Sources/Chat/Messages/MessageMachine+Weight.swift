@@ -1,17 +1,20 @@
 public import Base
 
+// Measures ranges of a message group's partitions, so that a split can be planned.
+
 extension MessageMachine {
     /// How large a group with only some of the partitions would be.
     public struct Weight: Sendable {
-        /// The size of its snapshot. Unflushed entries and attachment parts are left out, because a
-        /// flush removes them from the state without a split.
+        /// The size of its snapshot. Unflushed entries and attachment parts are left out, because
+        /// the next flush removes them from the state anyway.
         public let stateBytes: Int
         public let entriesCount: Int
         /// The size of the attachments on its disks.
         public let attachmentBytes: Int
     }
 
-    /// It encodes the state of these partitions, so call it on a worker.
+    /// Measures these partitions as if they had just been flushed and given to a successor. It
+    /// encodes their state, so call it on a worker.
     public func weight(of partitions: PartitionRange) -> Weight {
         let flush = lastFlush.next(stamp: 0)
         var (packedPartitions, entriesCount) = (chats.packedPartitions, 0)

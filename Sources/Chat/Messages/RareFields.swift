@@ -3,10 +3,11 @@ internal import MessageWire
 
 /// The parts of a chat's state that only chats with threads, MLS commits or expiry have.
 struct RareFields: Sendable {
+    /// The chat's newest reply in any thread.
     var lastReply: LastReply?
     var commits = Commits()
-    /// The lifetimes of the expiring messages that are unread mentions. Messages that were read
-    /// since stay here until the next flush.
+    /// The lifetime of each expiring message that mentions somebody, by its `seq`. A flush keeps
+    /// only those of messages that are pinned, or are still an unread mention of some member.
     var lifetimes = SortedMap<SequenceNumber, Lifetime>()
 
     init() {}
@@ -28,6 +29,7 @@ extension RareFields: ByteCodable {
 }
 
 extension ChatState {
+    /// The rare fields, which take memory (`storedRare`) only from their first change on.
     var rare: RareFields {
         get { storedRare?.read { $0 } ?? RareFields() }
         _modify {

@@ -36,6 +36,7 @@ extension RookeryClient {
         } catch {
             throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
         }
+        // With `ClientOptions.folder`, `resume` returns a client that has no access token yet.
         if token.isEmpty, let failure = await refreshToken() { throw failure }
         var call = HTTPCall(route, body: body, token: token)
         if route.method == "POST" { call.idempotencyKey = String(DeviceSystem.seed(), radix: 16) }
@@ -48,6 +49,7 @@ extension RookeryClient {
         } catch {
             guard error.code == .tokenExpired || error.code == .unauthenticated else { throw error }
         }
+        // Another call may have refreshed the token meanwhile.
         if call.token == token, let failure = await refreshToken() { throw failure }
         call.token = token
         return try await performOnce(call)
@@ -55,6 +57,7 @@ extension RookeryClient {
 
     private func performOnce(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
         let answer = try await nodes.perform(call)
+        // Tell the app which fields of its request have not taken effect.
         if !answer.ignored.isEmpty {
             noticeSubscribers.publish(
                 .ignored(fields: answer.ignored, call: call.route.description))
@@ -68,6 +71,8 @@ extension String {
 
     /// The text as one segment of a path. It refuses `.` and `..`, which a proxy would resolve into
     /// the path of another call.
+    ///
+    /// - Parameter meaning: what the text should be, for the error message.
     func pathSegment(for meaning: String) throws(ChatClientFailure) -> String {
         guard !["", ".", ".."].contains(self) else {
             throw .invalid("\(debugDescription) is no \(meaning)")

@@ -2,12 +2,13 @@ import ClientCore
 
 // Begins, keeps and ends the log-in.
 extension RookeryClient {
-    /// An access token is replaced when a node refuses it, so the device's clock does not matter.
-    /// This interval only keeps the refresh token from expiring during a long session.
+    /// How often the client refreshes its tokens, so that the refresh token does not expire during
+    /// a long session. The access token is also replaced whenever a node refuses it, so the
+    /// device's clock does not matter.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
-    /// The most unanswered sends. A node closes the connection after 60 refusals in a row, and this
-    /// stays far below that.
+    /// The most sends that wait for an answer. A node may refuse all of them for its rate limit. By
+    /// default it closes the connection after 60 refusals in a row, so this stays far below 60.
     private static let sendsOutstandingMaximum = 16
 
     /// Creates an account and logs in. If the account already exists with this password, as it does
@@ -31,7 +32,9 @@ extension RookeryClient {
         return try await logIn(name, password: password, options)
     }
 
-    /// - Parameter device: that of an earlier `Login`; nil adds a device to the account.
+    /// Logs in with a password.
+    ///
+    /// - Parameter device: the device of an earlier `Login`; nil adds a device to the account.
     public static func logIn(
         _ name: String, password: String, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
@@ -51,7 +54,8 @@ extension RookeryClient {
         return try await openSession(request.encoded(), options)
     }
 
-    /// Logs in with the code of a provider, which the node exchanges for an ID token.
+    /// Logs in with the authorization code of an OpenID Connect provider. The node exchanges the
+    /// code for an ID token.
     public static func logIn(
         code: AuthorizationCode, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
@@ -89,14 +93,16 @@ extension RookeryClient {
         return try await connect(bot.user, nil, token: token, home: home, nodes, options)
     }
 
-    /// Continues the log-in that `saveLogin` got last.
+    /// Continues the log-in that `ClientOptions.saveLogin` got last.
     ///
-    /// With a folder it returns at once, also offline, and connects in the background.
+    /// With `ClientOptions.folder` it returns at once, also offline, and connects in the
+    /// background.
     public static func resume(
         _ login: Login, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
         if options.folder != nil {
+            // There is no access token yet. The client gets one by a refresh in the background.
             return try await connect(login.user, login, token: Bytes(), home: nil, nodes, options)
         }
         let (login, token) = try await renew(login, nodes, options)
@@ -115,7 +121,7 @@ extension RookeryClient {
     }
 
     /// Ends the client with `loggedOut` and erases the user's files, also offline. The device stays
-    /// in the account, and keeps its notifications.
+    /// in the account, and still gets push notifications.
     public func logOutLocally() async throws(ChatClientFailure) {
         if let ending, ending != .loggedOut { throw ending }
         end(.loggedOut)
@@ -172,6 +178,7 @@ extension RookeryClient {
         }
     }
 
+    /// Whether the token can stand in an HTTP header: it is printable ASCII without spaces.
     private static func fitsHeader(_ token: Bytes) -> Bool {
         !token.isEmpty && token.array.allSatisfy { $0 > 0x20 && $0 < 0x7F }
     }
@@ -193,7 +200,9 @@ extension RookeryClient {
         }
     }
 
-    /// - Returns: nil if there is a new token.
+    /// Gets a new access token. Concurrent callers share one refresh.
+    ///
+    /// - Returns: the failure, or nil if there is a new token.
     func refreshToken() async -> ChatClientFailure? {
         if let ending { return ending }
         let task = refresh ?? Task { await replaceToken() }

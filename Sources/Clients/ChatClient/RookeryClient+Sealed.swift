@@ -1,11 +1,18 @@
 // Sealed chats, which are end-to-end encrypted with MLS (RFC 9420). The app's MLS library makes and
-// reads all these bytes.
+// reads all these bytes. Key packages, commits, proposals, epochs, welcomes and GroupInfos are
+// those of MLS here.
+//
+// Some fields came with format 4, and older nodes would ignore them. So a call that uses one first
+// checks that the cluster has finished its upgrade. The check is `requireThreadCalls()`, because
+// the calls for threads came with the same format.
 extension RookeryClient {
-    /// Stores key packages with which others can add this device. It keeps the newest 20 of each
-    /// suite, and each is given out once. With an empty list, it only asks how many are left.
+    /// Stores key packages with which others can add this device. The cluster keeps the newest 20
+    /// of each cipher suite, and gives each out once. With an empty list, the call only asks how
+    /// many are left.
     ///
     /// - Parameters:
-    ///   - lastResort: is given out when no other is left. Nil keeps the stored one.
+    ///   - lastResort: the package that is given out when no other is left. Nil keeps the stored
+    ///     one.
     ///   - suite: the number of the packages' cipher suite in MLS.
     ///   - expires: from then on, these packages are not given out.
     @discardableResult
@@ -35,8 +42,9 @@ extension RookeryClient {
             .keys
     }
 
-    /// Sends a message with `sealed` and `inEpoch`, and asks for a new ciphertext whenever an MLS
-    /// commit has come first. The chat gets the message once.
+    /// Sends an encrypted message, which has its ciphertext in `sealed` and its epoch in `inEpoch`.
+    /// Whenever an MLS commit has come first, the call asks `encryptAgain` for a new ciphertext.
+    /// The chat gets the message once.
     ///
     /// - Parameter encryptAgain: gets the number of the chat's commits. It must read them, and may
     ///   send a commit itself. If it returns nil, or a message whose `inEpoch` is below that
@@ -63,9 +71,10 @@ extension RookeryClient {
         }
     }
 
-    /// Replaces the ciphertext of the user's own message. It returns like `send`.
+    /// Replaces the ciphertext of the user's own message. Like `send`, it returns when the edit is
+    /// stored.
     ///
-    /// - Parameter inEpoch: as in `OutgoingMessage`.
+    /// - Parameter inEpoch: how many MLS commits the device had read when it encrypted `sealed`.
     @discardableResult
     public func edit(
         _ seq: SequenceNumber, in chat: ChatID, sealed: Bytes, inEpoch: UInt64? = nil
@@ -93,7 +102,8 @@ extension RookeryClient {
     ///   - groupInfo: lets a member's device join by itself after this commit.
     ///   - attachments: uploads that the welcomes and the GroupInfo need, such as the ratchet tree.
     /// - Throws: `refused` with `versionConflict` if another commit came first. The report's
-    ///   `version` says how many the chat has. Later messages are still sent.
+    ///   `version` says how many the chat has. The refusal does not stop the messages that are
+    ///   queued behind the commit.
     @discardableResult
     public func commit(
         _ sealed: Bytes, epoch: UInt64, welcomes: [CommitWelcome] = [], groupInfo: Bytes? = nil,

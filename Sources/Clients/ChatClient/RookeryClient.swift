@@ -4,7 +4,8 @@
 @_exported public import ChatWire
 import ClientCore
 
-/// One device of a user. It stays connected to some node and logged in until `close` is called.
+/// The client of one user on one device. It stays logged in, and connected to some node, until
+/// `close` is called.
 ///
 /// ```swift
 /// let options = ClientOptions(urls: ["https://chat.example"])
@@ -30,26 +31,30 @@ public actor RookeryClient {
     /// This client's device, from the log-in. For a server key it comes with `welcome`, before the
     /// app gets the client.
     public internal(set) var device = DeviceID(0)
-    /// The access token or server key. If the client was resumed with a folder, it is empty until
-    /// the first refresh.
+    /// The access token or server key. After `resume` with `ClientOptions.folder`, it is empty
+    /// until the first refresh.
     var token: Bytes
     /// The running refresh. All callers share it, because a refresh token works only once.
     var refresh: Task<ChatClientFailure?, Never>?
     var refreshTimer: Task<Void, Never>?
 
+    /// The logic of the WebSocket: it connects, retries sends, and fetches missed entries.
     var instance: ChatClientInstance
     var connections: [ConnectionID: NodeConnection] = [:]
     /// The node of the last `welcome`.
     var node: NodeID?
-    /// Whether the client has begun to follow all chats.
+    /// Whether the client has once read the list of chats and fetched the entries that it lacked.
     var hasCaughtUp = false
+    /// Calls `instance` at its next deadline.
     var timer: (deadline: Instant, task: Task<Void, Never>)?
-    /// Why the client has ended.
+    /// Why the client has ended; nil while it runs.
     var ending: ChatClientFailure?
     /// Whether `close` was called, so that no further message is accepted.
     var isClosing = false
 
+    /// Lets `start` return when `hasCaughtUp` becomes true.
     var firstSync: Promise<Void>?
+    /// Why the last WebSocket has failed, for the error if `start` times out.
     var socketFailure = "no session began in time"
     /// The calls that wait for each message's acknowledgement. Two calls of `answerOnce` can wait
     /// for the same message.
@@ -58,19 +63,25 @@ public actor RookeryClient {
     var noticeSubscribers = Subscribers<ChatNotice>()
     /// Each wakes the reader of an `Inbox`.
     var inboxAlarms: [AsyncStream<Void>.Continuation] = []
+    /// The users whose presence the app wants. Each new connection asks for it again.
     var watched: [UserID] = []
-    /// Whether the cluster is known to have the privacy calls, and so all else that format 3 added.
+    /// Whether the cluster is known to have finished its upgrade to format 3, which added the calls
+    /// for privacy. Calls with fields of that format check this first.
     var hasPrivacyCalls = false
-    /// Whether the cluster is known to have the thread calls, and so all else that format 4 added.
+    /// The same for format 4, which added the calls for threads.
     var hasThreadCalls = false
 
-    /// Without a folder, `outbox` and `cache` stay empty.
+    /// The files for offline use, in `ClientOptions.folder`. Without a folder, `outbox` and `cache`
+    /// stay empty.
     let folder: UserFolder?
+    /// The unsent messages in the folder.
     var outbox: UnsentQueue
+    /// The list of chats in the folder, and their newest messages.
     var cache: ChatCache
     var saveTimer: (deadline: Instant, task: Task<Void, Never>)?
-    /// The last call of `updateFolder`.
+    /// The task of the last call of `updateFolder`, which brings `cache` up to date.
     var update: Task<ChatClientFailure?, Never>?
+    /// Calls `updateFolder` every few seconds, for as long as `isUpdateDue` is set again.
     var updateLoop: Task<Void, Never>?
     var isUpdateDue = false
 
@@ -84,9 +95,11 @@ public actor RookeryClient {
         let folder = try UserFolder(of: user, options)
         var settings = settings
         if let folder {
+            // Report the error `out_of_order`, instead of retrying the message for ever.
             settings.reportsOutOfOrder = true
-            // The outbox limits the messages instead. It can start above its own limit, with the
-            // files that two clients have left.
+            // `outbox` limits the number of unsent messages, so `instance` needs no limit. If two
+            // clients have left their files in the folder, `outbox` may start with more than its
+            // limit, and all of them must still be sent.
             settings.sendsQueuedMaximum = .max
             settings.clockOffsetMilliseconds =
                 folder.load(StoredClock.self).first?.offsetMilliseconds ?? 0
@@ -147,19 +160,22 @@ public actor RookeryClient {
         end(.closed)
     }
 
-    /// The messages that `close` waits for. Offline, those of `enqueue` just stay in the folder.
+    /// The number of messages that `close` waits for. It is 0 if the client is offline and no call
+    /// waits for an acknowledgement, because messages from `enqueue` stay in the folder.
     private var unfinishedCount: Int {
         sends.isEmpty && !instance.isConnected ? 0 : max(sends.count, outbox.waitingCount)
     }
 
+    /// Throws if `count` exceeds `limit`, and also if the client has ended or the task was
+    /// cancelled.
     func require(_ count: Int, _ unit: String, atMost limit: Int) throws(ChatClientFailure) {
         if let ending { throw ending }
         if Task.isCancelled { throw .cancelled }
         guard count <= limit else { throw .invalid("\(count) \(unit), at most \(limit)") }
     }
 
-    /// Waits for the first result of a promise. A promise is a stream and not a continuation, so
-    /// that the wait can be cancelled.
+    /// Creates a promise, hands it to `keep`, and waits for its first result. A promise is a stream
+    /// and not a continuation, so that the wait can be cancelled.
     func result<Value: Sendable>(
         _ keep: (Promise<Value>) -> Void
     ) async throws(ChatClientFailure) -> Value {

@@ -1,10 +1,12 @@
 import Base
 import ChatWire
 
-// Frames from the server.
+// Handles the frames from the server: answers to sends, pushed entries, and the pages that fill
+// gaps.
 extension ChatClientInstance {
-    /// After this many pushes, the client acknowledges them with a ping. A server keeps only the
-    /// last 512 for a resume.
+    /// The server numbers the frames that it pushes, and keeps only the last 512 unacknowledged
+    /// ones for a client that resumes its session. So after this many, the client acknowledges them
+    /// with a ping.
     private static let pushesUnacknowledgedMaximum: UInt64 = 128
 
     mutating func receive(
@@ -15,6 +17,7 @@ extension ChatClientInstance {
         case .welcome(let welcome): self.welcome(welcome, at: now, into: &directives)
         case .ok(.number(let number)?, let answer):
             backoff.reset()
+            // Sends have positive frame ids, and other requests negative ones.
             if number > 0 {
                 didAcknowledge(number, answer, at: now, into: &directives)
             } else {
@@ -73,6 +76,8 @@ extension ChatClientInstance {
             return didFailRequest(number, report, at: now, into: &directives)
         }
         if let time = report.time { correctClock(by: time, at: now) }
+        // `out_of_order` says that the message which this one must follow is not stored. The send
+        // is retried, unless the app wants to hear of it.
         let isReported = report.code == .outOfOrder && settings.reportsOutOfOrder
         switch isReported ? .no : report.code.retry {
         case .no:
@@ -85,6 +90,8 @@ extension ChatClientInstance {
         }
     }
 
+    /// Delays a send that was refused for now: by the time that the server asks for, or by an
+    /// exponential backoff with jitter if that is longer.
     private mutating func pause(_ number: Int64, _ report: ErrorReport, at now: Instant) {
         guard let failuresCount = sends.failuresCount(of: number) else { return }
         let requested = Duration.requested(milliseconds: report.afterMilliseconds)
@@ -92,22 +99,23 @@ extension ChatClientInstance {
             settings.backoffMaximum, settings.backoffMinimum * (1 << min(failuresCount, 20)))
         let drawn = bound * Int(random.below(UInt64(1_001))) / 1_000
         sends.pause(number, until: now + max(requested, drawn))
-        // `sendsDeadline` must not be after the end of this pause; the next sweep computes it
-        // exactly.
+        // `sendsDeadline` must not be after the end of this pause. Setting it to now makes
+        // `sweepSends` run, which calculates it exactly.
         sendsDeadline = now
     }
 
-    // MARK: - Following
+    // MARK: - Reporting each chat's entries in order
 
     private mutating func didPush(
         _ entry: EntryFrame, at now: Moment, into directives: inout [ChatClientDirective]
     ) {
+        // With `pushes`, the client reports entries as they arrive, and does not look for gaps.
         guard settings.following != .pushes else {
             directives.append(.report(.entry(entry)))
             return
         }
         guard !entry.hasMore else {
-            // The push has only a preview. Fetch the whole entry with a page.
+            // The entry is large, so the push has only a preview. Fetch the whole entry.
             return didLearn(entry.seq, of: entry.chat, at: now, into: &directives)
         }
         report(
@@ -115,6 +123,7 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
+    /// Handles the news that the chat has entries up to `head`, and fetches the missing ones.
     private mutating func didLearn(
         _ head: SequenceNumber, of chat: ChatID, at now: Moment,
         into directives: inout [ChatClientDirective]
@@ -124,7 +133,9 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
-    /// The position at which to start following an unknown chat whose entry `seq` has arrived.
+    /// The position after which to report the entries of an unknown chat whose entry `seq` has
+    /// arrived. Before the list of chats was read, the chat may be old, so `fromNow` leaves out its
+    /// history. A chat that appears later is new to the user, and is reported from its start.
     private func start(before seq: SequenceNumber) -> SequenceNumber {
         guard settings.following == .fromNow, !hasSynced, seq > .zero else { return .zero }
         return SequenceNumber(seq.rawValue - 1)
@@ -190,10 +201,12 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
+    /// Handles a page of the list of chats.
     private mutating func handle(_ page: ConversationPage, at now: Moment) {
         if pageCursor == nil {
-            // After a restore, the server answers an old cursor with `reset`. Without a cursor it
-            // cannot, so check the positions then too.
+            // A restore from a backup may have lost entries that the client has reported. The
+            // server then answers an old cursor with `reset`. Without a cursor it cannot say that.
+            // In both cases, check that each chat still has its last reported entry.
             if page.isReset || cursor == nil {
                 follower.checkPositions(against: page.chats)
             } else {
@@ -231,6 +244,7 @@ extension ChatClientInstance {
         let again = now.monotonic + max(pause, backoff.fail(&random))
         switch pending.request {
         case .page(let chat):
+            // A final refusal means that the user is no longer in the chat.
             let isLost = report.code.retry == .no
             follower.fail(chat, isLost: isLost)
             if isLost {

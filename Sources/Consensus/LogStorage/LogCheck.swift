@@ -1,24 +1,28 @@
 public import Base
 
-/// A scrub of a running node's log segments, snapshots and `marks` file. It finds damage while the
-/// node still has the data in memory, before a restart needs these files.
+/// A scrub of a running node's log segments, its snapshots and its file `marks`, which records how
+/// far the logs of its peers have reached. The scrub finds damage while the node still has the data
+/// in memory, before a restart needs these files.
 ///
 /// A file may be replaced while it is read. So a finding counts only if the node still uses the
 /// file afterwards.
 public struct LogCheck: Sendable {
     let identity: LogIdentity
+    /// The sequence numbers of the segments to check, ascending.
     let segments: [UInt64]
-    /// The log reaches at least this far.
+    /// The log must reach at least to this frame. A frame is one written batch of records.
     let durableFrame: UInt64
+    /// The snapshots and the `marks` file (`LogMarks`).
     let others: [FileName]
 
-    /// - Parameter read: the bytes of a whole file; none if it cannot be read.
+    /// - Parameter read: returns the bytes of a whole file, or no bytes if it cannot be read.
     public func run(reading read: (FileName) -> Bytes) -> [LogDamage] {
         damageOfSegments(read) + others.compactMap { damage(of: $0, read($0)) }
     }
 
     private func damageOfSegments(_ read: (FileName) -> Bytes) -> [LogDamage] {
         var found: [LogDamage] = []
+        // Each segment must have all frames before `end`, at which the next segment begins.
         var end: UInt64? = durableFrame + 1
         for sequence in segments.reversed() {
             let name = SegmentNames.segment(sequence)
@@ -26,8 +30,8 @@ public struct LogCheck: Sendable {
                 let scan = try SegmentScan.read(
                     read(name), of: sequence, failure: nil, identity: identity,
                     formats: ClusterFormat.supported)
-                if let objection = scan.objection {
-                    found.append(objection)
+                if let damage = scan.objection {
+                    found.append(damage)
                 } else if let end, scan.position.next < end {
                     found.append(
                         LogDamage(name, offset: scan.end, "frame \(scan.position.next) is missing"))
@@ -59,9 +63,9 @@ extension WriteAheadLog {
     /// A check of the durable segments and of `others`, which are snapshots or the `marks` file.
     public func check(with others: [FileName]) -> LogCheck {
         // Skip the last segment if the batch in flight is creating it: its file has no name yet.
-        let isBeingBorn = flight?.beginsSegment == true
+        let isLastUnnamed = flight?.beginsSegment == true
         return LogCheck(
-            identity: identity, segments: segments.dropLast(isBeingBorn ? 1 : 0).map(\.sequence),
+            identity: identity, segments: segments.dropLast(isLastUnnamed ? 1 : 0).map(\.sequence),
             durableFrame: durableFrame, others: others)
     }
 

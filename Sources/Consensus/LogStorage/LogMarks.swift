@@ -8,7 +8,7 @@ public import Base
 public struct LogMark: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// How many logs the node has had, this one included.
     public var log: UInt32
-    /// The last durable frame.
+    /// The number of the log's last durable frame, that is, of its last synced batch of records.
     public var frame: UInt64
 
     public init(log: UInt32, frame: UInt64) {
@@ -85,17 +85,19 @@ public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
 /// The file `marks`: the number of this node's log, and how far the logs of its peers reached when
 /// this node last heard of them.
 ///
-///    20  log  24  is left  25  peers
+///    20  `log`  24  `isLeft`  25  `peers`
 ///
-/// The first 20 bytes are a `FileHeader`, of format 1: programs of that time ignore the file. The
-/// peers are a count of four bytes, then for each one its node (2), its log's number (4) and frame
-/// (8), and its incarnation (8). A file of format 3 ends with the node list, after its length. In
-/// format 4, the cluster's id and the optional verdict follow.
+/// The numbers are byte offsets. The first 20 bytes are a `FileHeader`, with the oldest cluster
+/// format that can express the file. The peers are a count of four bytes, then for each one its
+/// node (2), its log's number (4) and frame (8), and its incarnation (8). A file of format 3 ends
+/// with the node list, after its length. In format 4, the cluster's id and the optional verdict
+/// follow.
 public struct LogMarks: Equatable, Sendable {
     static let magic: UInt64 = 0x0A4B_524D_4B4F_4F52  // "ROOKMRK\n"
     public static let file = FileName(made: "marks")
     private static let unfinished = FileName(made: "marks.unfinished")
 
+    /// The number of this node's log, as in `LogMark.log`.
     public var log: UInt32
     /// The node has abandoned this log and must not use it again, because the cluster went on from
     /// older copies of the other nodes' disks.
@@ -107,9 +109,11 @@ public struct LogMarks: Equatable, Sendable {
     /// A copy of the cluster id in the log's segments, so that a node still knows the id after it
     /// has abandoned its log.
     public var clusterID = ClusterID.unknown
-    /// While there is a verdict, the log must not be used, even if the witness is unreachable. If
-    /// `isLeft` is set as well, the witness belongs to an older cluster of which this node was a
-    /// member.
+    /// The finding that this node's disk was rolled back. While there is one, the log must not be
+    /// used, even if the witness is unreachable.
+    ///
+    /// With `isLeft`, it records another finding: this node has founded a new cluster although it
+    /// belongs to an existing one, of which the witness is a node.
     public var verdict: RollbackVerdict?
 
     public init(
@@ -120,7 +124,8 @@ public struct LogMarks: Equatable, Sendable {
         self.peers = peers
     }
 
-    /// - Throws: if the bytes are damaged. The format was checked before.
+    /// - Throws: if the bytes are damaged. The caller must have checked that this release can read
+    ///   the file's format.
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
         let header = try FileHeader(of: bytes, magic: Self.magic)
         var reader = ByteReader(bytes)
@@ -141,7 +146,8 @@ public struct LogMarks: Equatable, Sendable {
         try reader.expectEnd()
     }
 
-    /// Reports a `marks` file that cannot be decoded. No group is affected by that.
+    /// Reports a `marks` file that cannot be decoded. The file holds no replica's data, so the
+    /// report names no replica group.
     public static func damage(_ failure: DecodeFailure) -> LogDamage {
         LogDamage(file, offset: 0, "\(failure)")
     }

@@ -5,10 +5,11 @@ public import Base
 ///    20  group  24  cluster  32  index  40  term  48  body's length  56  body's CRC-32C
 ///    60  configuration
 ///
-/// The first 20 bytes are a `FileHeader`.
+/// The numbers are byte offsets. The first 20 bytes are a `FileHeader`.
 public struct SnapshotFile: Hashable, Sendable {
     /// The oldest format that can express the body.
     public let format: ClusterFormat
+    /// A hash of the cluster's name.
     public let cluster: UInt64
     public let group: ReplicaGroupID
     /// The last entry that the state contains.
@@ -22,7 +23,7 @@ public struct SnapshotFile: Hashable, Sendable {
 
     static let magic: UInt64 = 0x0A50_4E53_4B4F_4F52  // "ROOKSNP\n"
 
-    /// - Parameter bodyChecksum: the CRC-32C of `body`. Without it, this reads all of the body.
+    /// - Parameter bodyChecksum: the CRC-32C of `body`. If it is nil, the initializer computes it.
     public init(
         format: ClusterFormat = .first, cluster: UInt64, group: ReplicaGroupID, index: LogIndex,
         term: Term, configuration: Bytes, body: [Bytes], bodyChecksum: UInt32? = nil
@@ -61,7 +62,8 @@ public struct SnapshotFile: Hashable, Sendable {
 
     private static let unfinishedSuffix = ".unfinished"
 
-    /// Files that a crash left behind: unfinished ones, and snapshots that the log does not name.
+    /// Files that a crash left behind: unfinished ones, and each snapshot that is not its group's
+    /// current one according to the write-ahead log, from which `groups` was recovered.
     public static func leftovers(
         among names: [FileName], groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     ) -> [FileName] {
@@ -75,7 +77,8 @@ public struct SnapshotFile: Hashable, Sendable {
 
     /// Writes the file under a temporary name, syncs it, and renames it.
     ///
-    /// The log may record the snapshot only after `token` has completed.
+    /// The write-ahead log may refer to the snapshot only after the shell has reported `token`,
+    /// which says that these directives are done.
     public func save(reporting token: StorageToken, into directives: inout [StorageDirective]) {
         let unfinished = FileName(made: name.text + Self.unfinishedSuffix)
         directives.append(.create(unfinished, zeroFilledBytes: 0))
@@ -145,7 +148,7 @@ public struct SnapshotFile: Hashable, Sendable {
         }
         if let (group, index) = identify(file) {
             guard group == snapshot.group, index == snapshot.index else {
-                throw .damagedSnapshot(file: file, what: "the content of \(snapshot.name)")
+                throw .damagedSnapshot(file: file, what: "it contains \(snapshot.name)")
             }
         }
         return snapshot

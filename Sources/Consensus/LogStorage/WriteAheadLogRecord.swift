@@ -5,7 +5,8 @@ public enum WriteAheadLogRecord: Hashable, Sendable {
     /// Consecutive entries. If the log has an entry at the first index already, they replace that
     /// entry and all later ones.
     ///
-    /// - Precondition: not empty, above the group's snapshot, no gap.
+    /// - Precondition: there is at least one entry. The first one comes after the group's snapshot,
+    ///   and leaves no gap in the group's log.
     case entries(ReplicaGroupID, [LogEntry])
     /// The group's term, and whom this node voted for in it.
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)
@@ -22,7 +23,7 @@ public enum WriteAheadLogRecord: Hashable, Sendable {
     ///
     /// - Precondition: the id is not `.none`.
     case replicaCreated(ReplicaGroupID, ReplicaID)
-    /// The group's replica is removed: the log forgets it, and recovery does not name it.
+    /// The group's replica is removed. After a restart, the log no longer reports the group.
     case replicaRemoved(ReplicaGroupID)
 
     public var group: ReplicaGroupID {

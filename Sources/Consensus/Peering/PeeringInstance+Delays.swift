@@ -1,13 +1,17 @@
 import Base
 import Settings
 
-/// Round trips to the peers, and the time limit of handshakes, which must allow for them.
+/// Measures the round trips to the peers, and derives the time limit of handshakes from them.
+///
+/// Each link (connection) is *checked* once a second. On the `consensus` channel, the connection
+/// for Raft's messages, each check sends a `DelayReport` in a `pong` frame. The report echoes the
+/// peer's last time stamp, and has the sender's own measurements.
 extension PeeringInstance {
-    /// A peer that has been silent for more checks has no valid measurement.
+    /// A peer that has been silent for more checks than this has no valid measurement.
     private static var measuredChecksMaximum: Int { 2 }
 
-    /// The peers that are connected and not silent, ascending. Both values are nil for a peer that
-    /// sends no reports.
+    /// The peers that are connected and not silent, ascending. `reported` is what the peer itself
+    /// has measured. It and `roundTrip` are nil for a peer that sends no reports.
     public var responsivePeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
         var peers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] = []
         for index in links.indices where links[index].channel == .consensus {
@@ -21,6 +25,8 @@ extension PeeringInstance {
     }
 
     /// Updates `ownDelays`, which the next reports carry. Call it about once a second.
+    ///
+    /// - Parameter sync: how long a sync of this node's write-ahead log takes.
     public mutating func updateDelays(sync: Duration) {
         var measured = SortedMap<NodeID, Duration>()
         for peer in responsivePeers { measured[peer.node] = peer.roundTrip }
@@ -77,8 +83,8 @@ extension PeeringInstance {
     /// The time for one step of a handshake on this link.
     ///
     /// A link that cannot open cannot be measured. So that a very slow link can still open, the
-    /// limit also grows with the time for which the direct path has not worked. Both ends know that
-    /// time.
+    /// limit also grows with the *outage*: the time for which no direct connection to the peer has
+    /// worked. Both ends know that time.
     func greetingTimeout(of index: Int, at now: Instant) -> Duration {
         let outage = links[index].condition == .works ? .zero : now - links[index].since
         let measured = meters[links[index].peer]?.roundTrip ?? .zero
@@ -98,12 +104,15 @@ extension PeeringInstance {
         return greetingTimeout(outage: now - since, roundTrip: slowest)
     }
 
+    /// The longest of three times: the configured limit; half of the outage, up to twice that
+    /// limit; and three round trips, up to four times that limit.
     private func greetingTimeout(outage: Duration, roundTrip: Duration) -> Duration {
         let configured = settings.greetingTimeout
         return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)
     }
 
-    /// The ping and the pong each get the configured time of a step.
+    /// The time for the handshake's ping and its answer, which are padded to test that the
+    /// connection carries packets of full size. Each of the two gets the configured time of a step.
     func pingTimeout(of index: Int, at now: Instant) -> Duration {
         max(settings.greetingTimeout * 2, greetingTimeout(of: index, at: now))
     }

@@ -4,11 +4,12 @@ public import Base
 public enum PeeringObservation: Hashable, Sendable {
     case opened(NodeID, PeerChannel)
     case lost(NodeID, PeerChannel)
-    /// The connection was open and carried nothing.
+    /// The connection was closed, because no byte had arrived on it for several seconds.
     case stuck(NodeID, PeerChannel)
     /// The connections were closed, because a relay is far quicker.
     case lagging(NodeID, roundTrip: Duration)
-    /// The peer answered the hello, but not the ping.
+    /// The peer answered the small first frame of the handshake, but not the large ping that
+    /// follows. The network may be dropping large packets.
     case lostLargeFrame(NodeID)
     /// The peer cannot be reached directly, so another node relays the link.
     case detoured(NodeID, through: NodeID)
@@ -107,7 +108,7 @@ extension PeerRejection {
                 + " of another cluster, or data from before a restore"
         case .unknownNode(let node): "neither the roster nor the configuration lets \(node) connect"
         case .wrongAddressee(let node):
-            "it wants \(node): compare the nodes' addresses in the configuration files"
+            "it meant to reach \(node): compare the nodes' addresses in the configuration files"
         case .noCommonFormat(let node, let formats, let own)
         where olderPeer != nil && own.contains(.oldestServed):
             "\(node) reads at most format \(formats.upperBound.digits), this node needs \(own.text):"

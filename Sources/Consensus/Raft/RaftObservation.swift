@@ -1,6 +1,6 @@
 public import Base
 
-/// What happened to a replica, for operators and for the node's own records.
+/// What happened to a replica, for operators and for callers that track its role and configuration.
 public enum RaftObservation: Hashable, Sendable {
     /// `leader` is nil until a message of the term's leader arrives.
     case becameFollower(of: NodeID?, term: Term, because: StepDownReason)
@@ -14,14 +14,16 @@ public enum RaftObservation: Hashable, Sendable {
     /// The leader's log differs from this one at an entry that is committed here. Only disks that
     /// were rolled back lead to this: the replica must not go on.
     case diverged(from: NodeID, at: LogIndex)
-    /// Another configuration is in force: one was appended, installed, or truncated.
+    /// Another configuration is in force: one was appended or came with a snapshot, or the newest
+    /// one was truncated.
     case configurationChanged(RaftConfiguration, at: LogIndex)
     case configurationCommitted(RaftConfiguration, at: LogIndex)
     /// The group no longer needs this replica: the node may delete it.
     case removedFromGroup
     case transferBegan(to: NodeID)
     case transferEnded(to: NodeID, succeeded: Bool)
-    /// This node is the first initial voter and found no replica of the group on the others.
+    /// This node has created the group, after it found that none of the other initial voters has
+    /// data of it.
     case founded(RaftConfiguration)
 }
 
@@ -38,11 +40,12 @@ public enum StepDownReason: UInt8, Hashable, Sendable {
     case diskStalled
     /// A candidate that is no longer a voter.
     case notAVoter
-    /// The group is being recovered from this replica.
+    /// The group has lost its majority, and an operator's recovery lets this replica go on alone.
     case recovered
     /// Another replica has recovered the group.
     case superseded
-    /// The node lets no replica lead, because it is not registered or waits for an upgrade.
+    /// The node lets no replica lead, because it is fenced, or the cluster's format is too old to
+    /// serve and has to be upgraded first.
     case notAllowed
     /// A leader whose heartbeats take longer than `RaftDelays.roundMaximum` to be confirmed.
     case quorumLate
@@ -134,7 +137,7 @@ extension StepDownReason: CustomStringConvertible {
         case .notAVoter: "no longer a voter"
         case .recovered: "the group is recovered from this replica"
         case .superseded: "the group was recovered from another replica"
-        case .notAllowed: "the node is not registered"
+        case .notAllowed: "the node is not registered, or the cluster's format is too old"
         }
     }
 }

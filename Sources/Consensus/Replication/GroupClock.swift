@@ -1,7 +1,8 @@
 public import Base
 
-/// The time according to the wall clocks of a group's voters, as far as its leader knows them. If
-/// it knows fewer than three of them, it uses the clocks of all nodes (see `PeerClocks`).
+/// The time according to the wall clocks of a group's voters, as far as the group's leader knows
+/// them. If the leader knows fewer than three of these clocks, it uses the clocks of all nodes (see
+/// `PeerClocks`).
 ///
 /// The leader stamps each command with a time, the log time, which normally never decreases. But if
 /// most clocks were weeks ahead and are then corrected, log time would stand still for weeks. So
@@ -11,7 +12,8 @@ public struct GroupClock: Hashable, Sendable {
     /// Log time that is further ahead of the voters' clocks than this is corrected.
     private static let aheadMillisecondsMaximum: Int64 = 60_000
 
-    /// The time that the leader may put into the log.
+    /// The time that the leader may put into the log: its own clock, corrected if that is far from
+    /// the median of the known clocks.
     public var time: WallTime
     /// The clocks of a majority show this time or an earlier one; nil if too few are known.
     public var majority: WallTime?

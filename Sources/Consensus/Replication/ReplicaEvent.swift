@@ -11,28 +11,37 @@ public enum ReplicaEvent: Sendable {
     /// The rate limiter lets the next piece of the snapshot go to this follower.
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
-    /// An iteration of the node's event loop has ended. Deferrable requests may wait for up to
-    /// `deferral`, which is positive, to share a batch with later ones.
+    /// An iteration of the node's event loop has ended. Requests that are marked as deferrable may
+    /// wait for up to `deferral`, to share a batch with later ones. `deferral` must be positive.
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)
-    /// What a `MachineRestoration` returned.
+    /// A worker has decoded a received snapshot. The value is what its `MachineRestoration`
+    /// returned.
     case snapshotRestored(any Sendable, SnapshotPosition)
     case snapshotSaved(SnapshotMaterial, as: FileName)
-    /// The disk had no space for the replica's own snapshot, and now has space again.
+    /// The disk had no space for the last snapshot that this replica took, and now has space again.
     case snapshotPossible
     /// A received snapshot had no space on the disk.
     case arrivalDropped(SnapshotPosition)
     /// The file of the replica's snapshot is damaged.
     case snapshotDamaged
-    /// The result of a `lookUp`; if `isRefusal`, the reply to its command.
+    /// A worker has read what a command needs from the history files (the directive `lookUp`). The
+    /// bytes are the command with that result added or, if `isRefusal`, the reply that refuses it.
     case lookedUp(RequestID, Bytes, isRefusal: Bool)
+    /// The flush's history file is durable. `rows` is the encoded state of each chat without the
+    /// flushed entries, which the state machine adopts.
     case historyFlushWritten(HistoryFlush, rows: any Sendable)
+    /// The history files (runs) that a received snapshot needs are on the disk.
     case runsArrived(through: HistoryFlush)
-    /// The history files that the received snapshot needs have been merged with later ones.
+    /// On the other replicas, the history files that the received snapshot needs have been merged
+    /// with files of later flushes. The snapshot does not know those flushes, so this replica needs
+    /// a newer one.
     case runsOutdated
     case peerUnreachable(NodeID)
+    /// The node's port refuses connections, so its process is probably gone.
     case peerRefused(NodeID)
+    /// The connection for large transfers to this node, such as snapshots, has broken.
     case bulkLinkLost(NodeID)
     /// The write-ahead log needs a snapshot of this replica, so that it can recycle old segments.
     case snapshotWanted
@@ -50,7 +59,8 @@ public enum ReplicaEvent: Sendable {
     case rulesWanted(MachineRules)
     /// The cluster's tables say that the group, which has these partitions, shall end in a split.
     case endWanted(GroupShare, successors: [GroupShare], clock: GroupClock)
-    /// This replica was just made by a split, from the state of the parent group.
+    /// This replica was just made by a split, from the state of the parent group. If `campaigns`,
+    /// it asks for votes at once.
     case succeeded(campaigns: Bool)
     /// The cluster no longer has the group.
     case retired

@@ -3,7 +3,9 @@ import Raft
 import Base
 import Settings
 
-/// A replica saves (keeps) snapshots of its own state, so that its log can be compacted.
+/// A replica saves snapshots of its own state, so that its log can be compacted. The code says that
+/// it *keeps* a snapshot. During the *replay*, the replica applies the log that it found at its
+/// start.
 extension ReplicaInstance {
     // MARK: Keeping
 
@@ -43,7 +45,7 @@ extension ReplicaInstance {
     ///
     /// A snapshot shares the state's memory until it is encoded. If one began now, the rest of the
     /// replay would copy each account that it changes, and the node could need twice its memory.
-    /// Later entries do not count, or a follower that always lags would never cut its log. An
+    /// Later entries do not count, or a follower that always lags would never compact its log. An
     /// uncommitted end of the old log does count, because a start cannot know where commits ended.
     var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
 
@@ -51,16 +53,19 @@ extension ReplicaInstance {
     /// flushed entries, so it waits until their history files are written.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
-        var hasAllRuns = flushes.unwritten.isEmpty
-        if isPlanted(.snapshotBeforeRun) { hasAllRuns = true }
-        guard hasAllRuns else {
+        var hasAllFiles = flushes.unwritten.isEmpty
+        if isPlanted(.snapshotBeforeRun) { hasAllFiles = true }
+        guard hasAllFiles else {
             snapshots.isWanted = true
             return
         }
         keep(encodingOfState, at: appliedPosition, flush: machine.lastFlush, into: &directives)
     }
 
-    /// A damaged snapshot is replaced even during the replay, which may wait long for a majority.
+    /// Whether a snapshot at `index` may begin now. None may while another one is being saved, or
+    /// while a received one is being installed. A snapshot must also be newer than the last one,
+    /// and wait for the end of the replay. These last two rules do not apply to the replacement of
+    /// a damaged snapshot, because the replay may wait long for a majority.
     func canKeepSnapshot(at index: LogIndex) -> Bool {
         let last = raft.snapshotPosition?.index ?? .zero
         return !snapshots.isKeeping && snapshots.arrival?.isWhole != true
@@ -73,6 +78,8 @@ extension ReplicaInstance {
     ) {
         snapshots.keeping = flush
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
+        // The leader keeps only a limited amount of log for followers that are getting a snapshot
+        // (the `offer`).
         let loggedBytes = snapshots.bytesSince
         snapshots.offer?.logBytesLeft -= loggedBytes
         snapshots.bytesSince = 0
@@ -80,7 +87,8 @@ extension ReplicaInstance {
         directives.append(.encode(.keep(position), encoding))
     }
 
-    /// The last snapshot found no space. The next one has the newest state.
+    /// The disk had no space for the last snapshot, and has space again. Begins a new snapshot, of
+    /// the present state.
     mutating func keepPostponedSnapshot(into directives: inout [ReplicaDirective]) {
         (snapshots.keeping, snapshots.isWanted) = (nil, true)
         keepSnapshot(into: &directives)
@@ -91,7 +99,7 @@ extension ReplicaInstance {
         keepSnapshot(into: &directives)
     }
 
-    /// The state as it is now, for a worker.
+    /// The state as it is now, for a worker thread to encode.
     var encodingOfState: SnapshotEncoding {
         SnapshotEncoding(
             configuration: raft.configuration(at: applied), time: logTime, rules: loggedRules,
@@ -148,6 +156,8 @@ extension ReplicaInstance {
         }
     }
 
+    /// The log's record of the snapshot is durable. So the history files up to the snapshot's last
+    /// flush may be merged (`keepRuns`), and the log may be compacted.
     mutating func snapshotIsKept(
         _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
     ) {

@@ -2,7 +2,8 @@ import Base
 import Raft
 import Settings
 
-/// A split ends a group, and creates two successors from its state; `GroupEnd` explains why.
+/// A split ends a group, and creates two successors from its state, each with half of its
+/// partitions. A `GroupShare` names a group and its partitions.
 ///
 /// The end is logged as a change of the rules, so every later snapshot has it too. From that index
 /// on, the state and the rules no longer change. So each replica makes the same successors, however
@@ -25,6 +26,7 @@ extension ReplicaInstance {
             next.end == nil, next.has(.splits), !raft.configuration.isJoint,
             raft.configurationIndex <= raft.commitIndex
         else { return }
+        // A leader that has yet to log the beginning of a new timeline does that first.
         guard !awaitsTimeline else {
             return proposeTimeline(clock: clock, at: now, into: &directives)
         }
@@ -34,7 +36,7 @@ extension ReplicaInstance {
             voters: raft.configuration.voters.map { .init(node: $0.node, replica: $0.replica) },
             index: index, term: term)
         guard propose(RulesEntry(next), at: now) else { return }
-        // Commands wait until the end is applied, as they do for a flush.
+        // The leader proposes no command until it has applied the end, as after proposing a flush.
         (flushes.barrier, flushes.proposedEnd) = (index, index)
         translate(at: now, into: &directives)
     }
@@ -54,6 +56,7 @@ extension ReplicaInstance {
     /// Reports the end once, and has a voter make its successors. It waits until all history files
     /// are written, because the successors' snapshots leave out the entries of those files.
     mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
+        // The successors get these rules without the end, and with their list of ancestors.
         guard !hasReportedEnd, loggedRules?.end?.index != nil, flushes.unwritten.isEmpty,
             var rules = loggedRules, let end = rules.end.take()
         else { return }

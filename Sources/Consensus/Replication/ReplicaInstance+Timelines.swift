@@ -11,7 +11,8 @@ import Settings
 /// timeline is due follows from the replicated state and the term alone. So if the leader crashes,
 /// the next one comes to the same conclusion.
 extension ReplicaInstance {
-    /// Whether commands and queries wait for a timeline.
+    /// Whether commands and queries wait for a new timeline. `loggedRules` are the rules in force.
+    /// `newerRules` are those that the cluster's tables ask for, if they are newer.
     var awaitsTimeline: Bool {
         guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules), loggedRules?.end == nil
         else { return false }
@@ -42,10 +43,12 @@ extension ReplicaInstance {
         return term.era
     }
 
+    /// Whether the rules have a timeline that began after the last recovery or restore.
     private func isCurrent(_ rules: MachineRules?) -> Bool {
         rules?.timelines.isCurrent(in: timelineEra) == true
     }
 
+    /// The timeline to begin. Its id is a hash that is as good as random, and never 0.
     private func timeline(after earlier: Timelines, at time: WallTime) -> Timeline {
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
         let hash = words.reduce(raft.identity.replica.rawValue) { XXH64.hash($1, seed: $0) }
@@ -55,12 +58,13 @@ extension ReplicaInstance {
             era: timelineEra, shared: shared, time: time)
     }
 
+    /// Why the new timeline begins, and the last log index that it shares with the one before.
     private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {
         if let index = earlier.restoredAt { return (.restore, index) }
         guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }
-        // The group was recovered but has no timeline. Either the recovery happened in format 2, or
-        // it lost the first timeline. Both cases may have lost entries, so they count as a
-        // recovery.
+        // The group has no timeline yet. If its era is not the first, it was recovered: either in
+        // format 2, which had no timelines, or with the loss of its first timeline. Both recoveries
+        // may have lost entries.
         guard term.era == .first else { return (.recovery, raft.lastIndex) }
         return isNew ? (.creation, .zero) : (.upgrade, raft.lastIndex)
     }

@@ -23,12 +23,12 @@ public struct SnapshotRateLimiter: Sendable {
 
     private static let burst = Duration.milliseconds(20)
 
-    /// 0 lets everything through at once.
+    /// 0 means no limit.
     private let bytesPerSecondMaximum: Int
     private var waiting: [Ticket] = []
     private var freeAt = Instant(nanoseconds: 0)
 
-    /// - Parameter bytesPerSecondMaximum: 0 for no bound.
+    /// - Parameter bytesPerSecondMaximum: 0 for no limit.
     public init(bytesPerSecondMaximum: Int) {
         self.bytesPerSecondMaximum = bytesPerSecondMaximum
     }

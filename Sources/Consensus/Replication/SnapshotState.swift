@@ -9,11 +9,13 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var entriesSince = 0
     /// The size of the last snapshot.
     var lastBytes = 0
-    /// The log with which the replica started ends at this index.
+    /// The last index of the log with which the replica started. Applying the entries up to it is
+    /// the replay.
     var replayEnd = LogIndex.zero
     /// A snapshot is due, however little has been applied since the last one.
     var isWanted = false
-    /// While a snapshot is being encoded or saved: the last history flush that it includes.
+    /// Set while the replica encodes or saves ("keeps") a snapshot of its own: the last history
+    /// flush that the snapshot includes.
     var keeping: HistoryFlush?
     /// The file of the last snapshot is damaged, so the next snapshot may have the same index.
     var isDamaged = false
@@ -22,8 +24,9 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// The encoded snapshot that followers get. It is kept for a while, so that an interrupted
     /// transfer can continue.
     var offer: Offer?
-    /// The position of the offer that a worker encodes.
+    /// While a worker encodes the next `offer`: the index and term of its last log entry.
     var encoding: SnapshotPosition?
+    /// On a follower: the snapshot that is being received or installed.
     var arrival: Arrival?
     /// A received and decoded snapshot that waits for its history files. A newer one may arrive
     /// meanwhile.
@@ -31,7 +34,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
 
     var isKeeping: Bool { keeping != nil }
 
-    /// encoding ──▶ queued(offset) ◀──▶ sent(offset), until done, refused or too late
+    /// The sending of the offer to one follower. After the encoding, each piece is queued and then
+    /// sent, until the follower has all, refuses the snapshot or answers too late.
     struct Transfer: Sendable {
         enum Phase: Sendable {
             case encoding
@@ -43,10 +47,12 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
 
         var position: SnapshotPosition
         var phase: Phase
-        /// How often in a row the follower asked for what it had been sent.
+        /// How often in a row the follower has asked again for bytes that it had been sent. Too
+        /// many such answers end the transfer.
         var repeats = 0
     }
 
+    /// A snapshot that the leader has encoded once, for all followers that need one.
     struct Offer: Sendable {
         var position: SnapshotPosition
         var stream: SnapshotStream
@@ -54,7 +60,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var isRefused = false
         var lastUse: Instant
         /// How many more bytes of log the leader keeps for the followers that get this snapshot.
-        /// Each snapshot that the leader saves subtracts the log since the previous one.
+        /// Whenever the leader saves a snapshot of its own, it subtracts the bytes logged since the
+        /// previous one. Below 0, the leader compacts its log without regard to these followers.
         var logBytesLeft: Int
     }
 
@@ -94,12 +101,15 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         }
     }
 
+    /// A received snapshot that a worker has decoded.
     struct Restored: Sendable {
         var machine: Machine
+        /// What the state needs on the disk besides its history files, such as attachment parts.
         var contents: RestoredContents
         var logTime: WallTime
         var rules: MachineRules?
         var configuration: RaftConfiguration
+        /// The size of the snapshot's body.
         var bytes: Int
         var bodyChecksum: UInt32
     }

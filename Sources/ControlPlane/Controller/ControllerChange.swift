@@ -13,16 +13,22 @@ public struct ControllerChangeID: Identifier {
 /// from which it was planned, so a change that was planned from outdated data is refused.
 public struct ControllerChange: Hashable, Sendable {
     public enum Reason: Hashable, Sendable {
+        /// Creates the tables that the tree lacks.
         case bootstrap(znodesCount: Int)
+        /// The ring's next epoch. Forced arcs move because their owners have left, voluntary arcs
+        /// for any other reason. The remaining arcs move in later epochs.
         case ring(RingEpoch, forcedArcsCount: Int, voluntaryArcsCount: Int, remainingArcsCount: Int)
+        /// Another node replaces a voter that is absent.
         case replica(ReplicaGroupID, lost: NodeID, substitute: NodeID)
+        /// The group gets another preferred leader.
         case leader(ReplicaGroupID, NodeID)
         /// The tree gets a cluster format that the nodes use already, for example after a recovery
         /// from an old replica.
         case format(ClusterFormat)
         /// The tree gets the cluster's id.
         case clusterID(ClusterID)
-        /// The node's record is updated to match its registration.
+        /// The node's record in the node list is updated to match what the running node has
+        /// registered.
         case record(NodeID)
         /// The removal of a node ends, because the node has no arcs and no replicas left.
         case gone(NodeID)
@@ -37,15 +43,14 @@ public struct ControllerChange: Hashable, Sendable {
         /// An operator's choice of voters has expired, or the group no longer avoids the target of
         /// a failed move.
         case orderExpired(ReplicaGroupID)
-        /// The successors of a split message group have had leaders, and get their partitions in
-        /// the map.
+        /// Each successor of a split message group has elected its first leader, so the partition
+        /// map now gives the successors their partitions.
         case partitions(epoch: UInt64, groupsCount: Int)
         /// Like `partitions`, for the map of the membership groups.
         case accounts(epoch: UInt64, groupsCount: Int)
         /// The group has outgrown a limit.
         case split(ReplicaGroupID)
-        /// The assignment of a split group is deleted, because no successor needs that group any
-        /// more.
+        /// The znode of a split group is deleted, because no successor needs that group any more.
         case retirement(ReplicaGroupID)
     }
 
@@ -68,14 +73,14 @@ public struct ControllerChange: Hashable, Sendable {
 
 /// What the controller wants done.
 public enum ControllerDirective: Hashable, Sendable {
-    /// Propose the change to the coordination group, under the cluster's own identity. The caller
-    /// reports the result with `changeDidFinish`.
+    /// Propose the change to the coordination group, with the ZooKeeper identity that owns the
+    /// tables. The caller reports the result with `changeDidFinish`.
     case commit(ControllerChangeID, ControllerChange)
     case observe(ControllerObservation)
 }
 
 extension SplitPlan {
-    /// Creates the assignments of the successors.
+    /// Creates the znodes that assign voters and a leader to the successors.
     public var creations: [MultiOperation] {
         successors.map { group, assignment in
             .create(

@@ -5,10 +5,12 @@ public import ZooKeeperWire
 public enum ControllerObservation: Hashable, Sendable {
     /// A znode that cannot be decoded. It is left alone; everything else goes on.
     case undecodable(ZnodePath, DecodeFailure)
+    /// A znode that was `undecodable` can be decoded again.
     case readable(ZnodePath)
+    /// The coordination group has rejected a change. `Reason` says why the controller proposed it.
     case refused(ControllerChange.Reason, ZooKeeperError)
-    /// The node connected and disconnected too often. It gets no more arcs or replicas until it has
-    /// stayed for `flapDelay`.
+    /// The node connected and disconnected too often. It gets no more arcs of the ring and no more
+    /// replicas until it has stayed connected for `flapDelay`.
     case flapping(NodeID)
     /// The group has lost so many voters that it cannot replace them.
     case withoutQuorum(ReplicaGroupID)

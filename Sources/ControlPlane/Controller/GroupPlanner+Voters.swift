@@ -5,6 +5,11 @@ import ZooKeeperWire
 
 /// Plans the changes of voters that a group needs because it has lost a voter, has too few or too
 /// many, or has a voter that must go.
+///
+/// The `assigned` voters are those that the tree asks for, and those `inForce` vote now. A node is
+/// "lost" after it has been away for `replicaGrace`. A disk is "low" if it has little space, and
+/// "sound" if it is not low, full or hanging. A group "avoids" a node to which one of its moves has
+/// failed lately. A `budget` limits the moves that run at once.
 extension GroupPlanner {
     // MARK: Cancelling a change
 
@@ -15,8 +20,8 @@ extension GroupPlanner {
     /// Such a change would hold up splits and other moves for ever. A change that makes progress
     /// has no time limit, since a limit would throw away large copies shortly before their end. If
     /// the cancelled change finishes after all, the return to the old voters is an ordinary move,
-    /// which can be cancelled too. The change may even have finished already, unreported, so its
-    /// targets stay in `formerVoters`.
+    /// which can be cancelled too. The group may even have finished the change without reporting
+    /// it. Its new voters may then vote, so the assignment remembers them in `formerVoters`.
     func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
         let voters = inForce(group)
         guard let assignment = groups[group], voters != assignment.voters,
@@ -31,16 +36,16 @@ extension GroupPlanner {
             return nil
         }
         var next = assignment.goingBack(to: voters, avoiding: failed.map(\.node))
-        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
-        // number to which the group returns.
+        // While `orderedEpoch` marks an operator's choice of voters, the controller does not change
+        // their number. But the operator did not choose the number to which the group returns.
         if voters.count != assignment.voters.count { next.orderedEpoch = nil }
         let stall = RookeryPaths.stalled(group)
         return ControllerChange(
             reason: .wayBack(group, because: cause.node, cause.obstacle),
             operations: [
-                picture.checking(RookeryPaths.voters(of: group)),
-                picture.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
-                picture.assigning(next, to: group),
+                tables.checking(RookeryPaths.voters(of: group)),
+                tables.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
+                tables.assigning(next, to: group),
             ].compactMap(\.self))
     }
 
@@ -48,11 +53,11 @@ extension GroupPlanner {
         on node: NodeID, asTargetOf group: ReplicaGroupID
     ) -> ControllerChange.Obstacle? {
         if isAway(node) { return .away }
-        if picture.isLeaving(node) { return .leaving }
-        if picture.isDiskLow(on: node) { return .diskLow }
+        if tables.isLeaving(node) { return .leaving }
+        if tables.isDiskLow(on: node) { return .diskLow }
         if isPlanted(.stalledMoveStays) { return nil }
         guard let epoch = groups[group]?.epoch else { return nil }
-        return picture.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
+        return tables.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
     }
 
     private func isAway(_ node: NodeID) -> Bool {
@@ -79,10 +84,11 @@ extension GroupPlanner {
     /// group, which exists if a controller runs, or to a successor, which begins with its parent's
     /// state.
     private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
-        picture.facts.votersInForce[group] == nil
+        tables.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
 
+    /// Adds a voter to a group that has too few.
     func addition(to group: ReplicaGroupID) -> ControllerChange? {
         guard mayChangeCount(of: group), let wanted = wantedCount(of: group),
             assigned(group).count < wanted, let assignment = groups[group],
@@ -107,8 +113,8 @@ extension GroupPlanner {
     /// operator ends the group's wait for it.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
         let leaving = assigned(group).filter {
-            picture.isLeaving($0)
-                || picture.roster[$0]?.has(NodeRole(votingIn: group)) == false
+            tables.isLeaving($0)
+                || tables.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
         let away = leaving.first { !watch.isPresent($0) }
         guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
@@ -135,7 +141,7 @@ extension GroupPlanner {
     /// Moves the largest replica that fits elsewhere away from a low disk. Only one replica leaves
     /// a node at a time, since that may free enough space. The move may put more of the group's
     /// voters into one zone or onto one host only if the disk is full, because the voter is useless
-    /// there.
+    /// there. `free` are the groups that may begin a move.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {
@@ -143,7 +149,7 @@ extension GroupPlanner {
             }
             guard !isGiving, watch.isPresent(node) else { return nil }
             let bytes = { (group: ReplicaGroupID) in
-                NodeSpace.bytesNeeded(for: picture.sizes[group])
+                NodeSpace.bytesNeeded(for: tables.sizes[group])
             }
             let held = free.filter {
                 $0 != GroupNumbers.coordination && groups[$0]?.parent == nil
@@ -152,7 +158,7 @@ extension GroupPlanner {
             return held.sorted { (bytes($1), $0) < (bytes($0), $1) }.firstResult { group in
                 let receivers = preferredReceivers(for: group).filter(budget.isFree)
                 guard let target = moves.newcomer(to: group, replacing: node, among: receivers),
-                    picture.spaces[node]?.isFull == true
+                    tables.spaces[node]?.isFull == true
                         || moves.colocatedPairs(of: group, after: (group, node, target))
                             <= moves.colocatedPairs(of: group)
                 else { return nil }
@@ -170,12 +176,13 @@ extension GroupPlanner {
         let voters = assigned(group)
         let choices = [
             voters.filter { !watch.isPresent($0) }, voters.filter { !canStore($0) },
-            voters.filter(picture.isDiskLow), voters.filter { !isUsable($0) }, voters,
+            voters.filter(tables.isDiskLow), voters.filter { !isUsable($0) }, voters,
         ]
         return choices.firstResult { moves.mostDispensable(in: group, among: $0) }
             .flatMap { dropping($0, from: group) }
     }
 
+    /// The change that drops this voter without a replacement; nil unless the group can spare it.
     private func dropping(_ node: NodeID, from group: ReplicaGroupID) -> ControllerChange? {
         let staying = assigned(group).filter { $0 != node }
         guard let assignment = groups[group], let wanted = wantedCount(of: group),
@@ -190,7 +197,7 @@ extension GroupPlanner {
     /// may be full soon, so a voter with a sound disk is dropped only if a majority of the staying
     /// voters has sound disks.
     private func canSpare(_ node: NodeID, beside staying: [NodeID]) -> Bool {
-        let mayReturn = !watch.isPresent(node) && !isLost(node) && !picture.isLeaving(node)
+        let mayReturn = !watch.isPresent(node) && !isLost(node) && !tables.isLeaving(node)
         return (staying.hasMajority(where: canStore) || !canStore(node) && !mayReturn)
             && (staying.hasMajority(where: hasSoundDisk) || !hasSoundDisk(node))
     }
@@ -205,38 +212,40 @@ extension GroupPlanner {
             let node = staying.first(where: { watch.isPresent($0) && !canStore($0) }),
             var next = groups[group]?.goingBack(to: voters, avoiding: [])
         else { return nil }
-        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
-        // number to which the group returns.
+        // As in `wayBack`, the operator did not choose the number of voters to which the group
+        // returns.
         next.orderedEpoch = nil
         return ControllerChange(
             reason: .wayBack(
-                group, because: node, picture.spaces[node]?.isFull == true ? .diskLow : .stalled),
+                group, because: node, tables.spaces[node]?.isFull == true ? .diskLow : .stalled),
             operations: [
-                picture.checking(RookeryPaths.voters(of: group)),
-                picture.assigning(next, to: group),
+                tables.checking(RookeryPaths.voters(of: group)),
+                tables.assigning(next, to: group),
             ].compactMap(\.self))
     }
 
     /// The number of voters that the group should have. Nil while the settings are unreadable, and
     /// groups then keep their present number.
     private func wantedCount(of group: ReplicaGroupID) -> Int? {
-        guard let replicas = picture.settings?.replicas else { return nil }
+        guard let replicas = tables.settings?.replicas else { return nil }
         guard group == GroupNumbers.coordination else { return replicas }
         let able = assigned(group) + receivers(for: group)
         let count = VoterSpread.coordinationVotersCount(
-            among: picture.roster.staying(with: .coordination), replicas: replicas
+            among: tables.roster.staying(with: .coordination), replicas: replicas
         ) { node in
             // Once the group has more than three voters, a node's short absence must not shrink it
             // to three again.
             able.contains(node)
-                || assigned(group).count > 3 && picture.state(of: node) == .active && !isLost(node)
-                    && !picture.isDiskLow(on: node)
+                || assigned(group).count > 3 && tables.state(of: node) == .active && !isLost(node)
+                    && !tables.isDiskLow(on: node)
         }
         return count > 0 ? count : nil
     }
 
+    /// The number of voters changes only if the group has had a leader, no longer needs its parent
+    /// from a split, and has no operator's choice of voters.
     private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
-        picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
+        tables.facts.votersInForce[group] != nil && groups[group]?.parent == nil
             && groups[group]?.orderedEpoch == nil
     }
 }

@@ -3,16 +3,16 @@ import Base
 import Settings
 import ZooKeeperWire
 
-/// Tracks since when each node has been registered or absent, and which nodes are flapping. The
-/// tree shows only which nodes are registered now.
+/// Tracks since when each node has been registered or absent, and which nodes are flapping, that
+/// is, disconnect too often. The tree shows only which nodes are registered now.
 struct NodeWatch: Sendable {
     fileprivate struct Record {
         /// The node's last registration that could be decoded.
         var registration: NodeRegistration?
         /// Whether the present registration can be decoded.
         var isReadable = true
-        /// The transaction that created the present or the last registration; nil if this watch has
-        /// never seen the node.
+        /// The transaction that created the znode of the present or the last registration; nil if
+        /// this `NodeWatch` has never seen the node registered.
         var created: Zxid?
         var presentSince: Instant?
         var absentSince: Instant
@@ -22,9 +22,12 @@ struct NodeWatch: Sendable {
         var departures: [Instant] = []
     }
 
+    /// The most departures that are remembered for one node. It must exceed the setting
+    /// `departuresMaximum`, or no node would ever count as flapping.
     fileprivate static let departuresKept = 65
 
     private let settings: ControllerSettings
+    /// What the configuration file says of each node.
     private let configured: SortedMap<NodeID, NodeRegistration>
     private let startedAt: Instant
     private var records = SortedMap<NodeID, Record>()
@@ -103,6 +106,7 @@ struct NodeWatch: Sendable {
         records[id]?.registration ?? configured[id]
     }
 
+    /// The node's host and zone.
     func place(of id: NodeID) -> PlacementNode? {
         roster[id].map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
             ?? registration(of: id).map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
@@ -144,6 +148,8 @@ struct NodeWatch: Sendable {
     }
 
     /// The nodes as the ring's planner should see them.
+    ///
+    /// - Parameter owners: the nodes that have arcs of the ring now.
     func ringNodes(owners: [NodeID], at now: Instant) -> [RingNode] {
         records.compactMap { id, record in
             var state = state(record, isOwner: owners.contains(id), at: now)
@@ -183,13 +189,15 @@ struct NodeWatch: Sendable {
         return deadlines.filter { $0 > now }.min()
     }
 
+    /// How long an absent node keeps its arcs of the ring.
     private func ringGrace(_ record: Record) -> Duration {
         // A node that announced its stop is not waited for.
         if record.created != nil, record.registration?.isDraining == true { return .zero }
         return graceOnceSeen(record, settings.crashGrace)
     }
 
-    /// A node that was never seen may still be starting.
+    /// Returns `grace`, or a longer time for a node that was never seen, which may still be
+    /// starting.
     private func graceOnceSeen(_ record: Record, _ grace: Duration) -> Duration {
         record.created == nil ? max(grace, settings.firstSightGrace) : grace
     }

@@ -20,15 +20,16 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// If `term` is set, the command must reach the log in that term or not at all. Its loss need
     /// not be reported if that term is over.
     case propose(Bytes, CoordinationStream, term: Term? = nil)
-    /// Asks for an index that was committed after this directive was issued. Answer it exactly
-    /// once, with `readReached` or `readFailed`.
+    /// Asks for the leader's commit index, as of a moment after this directive was issued (Raft's
+    /// ReadIndex). Answer it exactly once, with `readReached` or `readFailed`.
     case readBarrier(CoordinationBarrier)
     /// Tells the leader which sessions were active on this node. Deliver it to `touched` there. A
     /// later `readBarrier` must not overtake this message. If the message may have been lost, call
     /// `leaderChanged`.
     case tellLeader(NodeID, [CoordinationSessionID])
-    /// Changes the group's voters and publishes the new configuration for this requester. Call
-    /// `reconfigurationRefused` if that is not possible.
+    /// Changes the group's voters, and then writes the new configuration to `/zookeeper/config`.
+    /// The client gets its answer from that write. Call `reconfigurationRefused` if the change is
+    /// not possible.
     indirect case reconfigure(CoordinationReconfiguration)
     /// A client has sent a four-letter word, such as `ruok`. Answer it with
     /// `answer(_:on:vitals:machine:into:)`.
@@ -45,7 +46,8 @@ public enum CoordinationStream: Hashable, Sendable {
     case housekeeping(Term)
 }
 
-/// A read barrier that this node requested.
+/// Numbers a read barrier: a request of this node for the leader's commit index. Reads wait until
+/// that index is applied here.
 public struct CoordinationBarrier: Identifier {
     public static let symbol = "b"
     public let rawValue: UInt64

@@ -6,21 +6,24 @@ internal import Settings
 /// The node list: the records of all nodes that the cluster has or had.
 package typealias Roster = SortedMap<NodeID, NodeRecord>
 
-/// A node's answer to another node that calls it with a registration, to ask whether the caller
-/// belongs to the cluster.
+/// A node's answer to a caller: another node that describes itself with a `NodeRegistration`, and
+/// asks whether it belongs to the cluster.
 package enum Admission: Equatable, Sendable {
     /// The node list has the caller, with its present addresses and roles.
     case admitted(Roster)
     /// Ask again: the caller's record is being written, or this node cannot tell now. The node list
     /// may be outdated.
     case later(Roster)
+    /// The caller was removed from the cluster.
     case removed
+    /// Another process with the caller's node id is running at this address.
     case alive(Incarnation, at: String)
     /// The cluster writes this format, in which the caller cannot join.
     case format(ClusterFormat)
     /// The caller is new, and its configuration or secrets differ from the cluster's, which have
     /// these hashes.
     case otherFiles(FileHashes)
+    /// The cluster has as many nodes as it can have.
     case full
     /// The caller's disk has the data of another cluster with the same name and secret.
     case otherClusterID
@@ -32,8 +35,10 @@ package struct AdmissionFacts: Sendable {
     /// and otherwise whether it has a link to any of them.
     package enum InitialVoters: Sendable { case includeThisNode, linked, unlinked }
 
+    /// The node list as this node knows it, which may be outdated.
     package var known: Roster
     package var format: ClusterFormat
+    /// Hashes of this node's settings and secrets, which all nodes must share.
     package var files: FileHashes
     /// The node list in the tree; nil unless this node is registered and has read all tables.
     package var current: Roster?
@@ -45,10 +50,11 @@ package struct AdmissionFacts: Sendable {
     /// Whether this node's replica of the tree has any entry.
     package var hasTree = false
     package var initialVoters: InitialVoters = .includeThisNode
-    /// When this node's cluster was created; nil unless the node takes part and has read the tree.
+    /// When this node's cluster was created; nil until the node may vote and has read the tree.
     package var founded: WallTime?
     /// The time on which the cluster's clocks agree.
     package var time = WallTime(milliseconds: 0)
+    /// The cluster ids of this node and of the caller.
     package var ids = (own: ClusterID.unknown, caller: ClusterID.unknown)
 
     package init(known: Roster, format: ClusterFormat, files: FileHashes) {
@@ -65,8 +71,10 @@ package struct AdmissionFacts: Sendable {
         var fits = ids.caller.fits(ids.own)
         if isPlanted(.callSkipsClusterID) { fits = true }
         if fits, known[node]?.isGone == true { return (.removed, nil) }
-        // A cluster that waits for its upgrade has tables in an older format than its links.
+        // A cluster that waits for its upgrade has tables in an older format than the one that
+        // nodes speak to each other.
         let linkFormat: ClusterFormat = max(format, .oldestServed)
+        // The cluster has an id that the caller's program is too old to store.
         if ids.own.mustBeStored, !caller.formats.upperBound.has(.clusterID) {
             return (.format(linkFormat), nil)
         }
@@ -83,6 +91,7 @@ package struct AdmissionFacts: Sendable {
         }
         guard let current else { return (.later(known), nil) }
         guard caller.formats.contains(linkFormat) else { return (.format(linkFormat), nil) }
+        // In a format without a node list, only the configuration files name the nodes.
         guard format.has(.roster) else { return (.format(format), nil) }
         let record = current[node]
         if let record, !record.isReserved {
@@ -111,8 +120,9 @@ package struct AdmissionFacts: Sendable {
 }
 
 extension NodeRecord {
-    /// Keeps an id for a node that has not started yet. The record has no roles, so no placement
-    /// and no guard counts on that node. Its first call is checked like that of any new node.
+    /// Keeps an id for a node that has not started yet. The record has no roles, so neither the
+    /// placement of replicas nor a safety check counts on that node. When the node asks for
+    /// admission, it is checked like any new node.
     package static var reserved: NodeRecord {
         var record = NodeRecord()
         record.roles = []

@@ -2,21 +2,23 @@ public import Base
 
 /// What happens while a node joins its cluster or meets another cluster, for operators.
 public enum RosterObservation: Hashable, Sendable, Loggable {
+    /// A seed, an address that this node calls to join its cluster, does not answer.
     case seedSilent(String)
     /// The seed has answered, but has not admitted this node yet.
     case waiting(seed: String)
     case joined
-    /// A node of an existing cluster has called this empty node, which therefore creates no
-    /// cluster.
+    /// A node of an existing cluster has contacted this node, which has no node list yet. So this
+    /// node joins that cluster instead of creating one.
     case called(by: NodeID)
-    /// A node of an older cluster has called just after this node had created a new cluster.
+    /// This node had just created a new cluster when a node of an older cluster contacted it.
     case calledTooLate(by: NodeID, nonce: UInt64)
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)
 
-    /// For the log and for `clusterctl problems`, with the steps to keep either cluster.
+    /// For the log and for `clusterctl problems`: the text about a node that has created a second
+    /// cluster, with the steps to keep either cluster.
     package static func adviceForSecondCluster(nonce: UInt64, caller: NodeID) -> String {
-        "takes no part, since its cluster is new and \(caller) knows it as a node of an older one."
+        "takes no part, since it has created a new cluster but \(caller) lists it in an older one."
             + " Keep the data of \(caller). To return to the older cluster and give up what the new"
             + " one has stored, stop all nodes of the new one and move their data directories away."
             + " To keep the new cluster, stop the older one, and start this node with --keep-log"

@@ -1,21 +1,24 @@
 internal import Base
 internal import Peering
 
-/// A node's seeds, and what each of their addresses has said last.
+/// A node's seeds, and what each of their addresses has said last. A seed is a name or address from
+/// the configuration file, which the node calls to join its cluster.
 ///
 /// The name of a seed may stand for many nodes, this one among them. So a single address decides
 /// nothing: the node gives up only if all addresses of a name refuse it.
 struct SeedList: Sendable {
     private enum Reply: Equatable, Sendable {
         case notAsked
+        /// The address leads to this very node.
         case itself
         /// The address is silent, or has not refused this node.
         case other
+        /// The address has closed this many connections in a row without an answer.
         case hangUps(Int)
         case refusal(NodeRefusal)
     }
 
-    /// The limit on consecutive hang-ups, for each address.
+    /// A node gives up joining when each address has hung up this many times in a row.
     private static let hangUpsMaximum = 10
 
     /// One reply for each address. Until the shell has looked a name up, it counts as one address.
@@ -66,7 +69,8 @@ struct SeedList: Sendable {
         }
     }
 
-    /// The refusal if all seeds have shown another cluster id.
+    /// The refusal if all addresses but this node's own have answered with another cluster id than
+    /// this node has; otherwise nil.
     var otherClusterID: NodeRefusal? {
         let refusal = Self.refusal(among: seeds.flatMap(\.replies))
         let areProved = seeds.flatMap(\.replies).allSatisfy {
@@ -78,6 +82,7 @@ struct SeedList: Sendable {
     /// Why a node that has not joined yet should give up.
     var refusalOfJoin: NodeRefusal? {
         for refusal in seeds.compactMap({ Self.refusal(among: $0.replies) }) {
+            // Another cluster id counts only if all seeds show one, see `otherClusterID`.
             if case .otherClusterID = refusal { continue }
             return refusal
         }

@@ -1,6 +1,7 @@
 public import Base
 
-/// Plans the next ring, in which the given nodes own their shares.
+/// Plans the next ring, in which the given nodes own their shares of the arcs, in proportion to
+/// their weights.
 ///
 /// - In the end every active node owns the floor or the ceiling of its weighted share.
 /// - The plan moves the fewest possible arcs, and none between two nodes that both keep their
@@ -8,7 +9,8 @@ public import Base
 /// - Arcs of nodes that have left move at once. The number of other moves in one step is bounded.
 /// - Several bounded steps lead to the same shares as one unbounded step, and move as many arcs in
 ///   total.
-/// - While a disconnected node lacks arcs, nothing moves for balance alone.
+/// - While a disconnected node owns less than its share, only the arcs of nodes that have left or
+///   are draining move. A draining node is one that gives up all its arcs.
 /// - The same ring and nodes lead to the same plan, whatever the order of the nodes.
 public struct RingPlan: Hashable, Sendable {
     /// The planned ring, one epoch after the present one.
@@ -55,13 +57,15 @@ private struct RingMoves {
     }
 
     private(set) var owners: [NodeID]
+    /// How many arcs each node has received.
     private(set) var receivers = SortedMap<NodeID, Int>()
+    /// How many arcs each node still needs to reach its share.
     private var lacking = SortedMap<NodeID, Int>()
     private var zones = SortedMap<NodeID, String>()
     private var givers: [Giver] = []
     private let runs: [Ring.Run]
-    /// Whether a disconnected node lacks arcs. No arcs then move for balance alone, because they
-    /// would move again when that node returns.
+    /// Whether a disconnected node owns less than its share, so that the targets will change when
+    /// it returns. No arcs then move for balance alone, because they would have to move again.
     private let areProvisional: Bool
 
     init?(ring: Ring, nodes: [RingNode]) {
@@ -93,6 +97,8 @@ private struct RingMoves {
         (giver.isGone ? 0 : giver.isDraining ? 1 : 2, giver.id)
     }
 
+    /// Moves the arcs of this step. Returns how many came from nodes that have left, how many from
+    /// other nodes, and how many later steps must move.
     mutating func carryOut(
         voluntaryArcsMaximum: Int
     ) -> (forced: Int, voluntary: Int, later: Int) {

@@ -7,7 +7,8 @@ import Base
 struct RingShares {
     /// The target of every node, including 0.
     private(set) var targets = SortedMap<NodeID, Int>()
-    /// Whether a disconnected node lacks arcs. The other nodes' shares will change when it returns.
+    /// Whether a disconnected (`away`) node owns fewer arcs than its share. The other nodes own
+    /// them for now, so their targets will change when it returns.
     private(set) var areProvisional = false
 
     /// Returns nil if no node may own arcs.
@@ -24,6 +25,8 @@ struct RingShares {
         else { return nil }
         let owners = able.filter { $0.state == state }
         for node in nodes { targets[node.id] = 0 }
+        // Nodes that are disconnected (`away`), or that disconnect repeatedly (`unsteady`), keep
+        // their arcs up to their shares, but get no more.
         var waiting = able.filter {
             $0.state == .away || ($0.state == .unsteady && state != .unsteady)
         }
@@ -50,6 +53,8 @@ struct RingShares {
     ) -> SortedMap<NodeID, Int> {
         let weights = nodes.reduce(0) { $0 + Int($1.weight) }
         var shares = SortedMap<NodeID, Int>()
+        // The nodes that may get one arc more than the floor. Lower tuples win, so `lacksIt` is 0
+        // for a node that owns that many already, and the remainder is negated.
         var rivals: [(lacksIt: Int, remainder: Int, id: NodeID)] = []
         var left = arcs
         for node in nodes {

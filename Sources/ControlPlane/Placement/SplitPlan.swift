@@ -1,7 +1,8 @@
 public import Base
 
-/// The assignments with which a split begins. `clusterctl group split` and the controller's
-/// automatic splits both use this plan.
+/// The assignments with which a split begins. An assignment says which nodes should vote in a
+/// group, and which should lead. `clusterctl group split` and the controller's automatic splits
+/// both use this plan.
 public struct SplitPlan: Sendable {
     /// The parent's next assignment, which names its successors.
     public let parent: GroupAssignment
@@ -42,8 +43,9 @@ public struct SplitPlan: Sendable {
 }
 
 extension GroupNumbers {
-    /// The first unused number. A successor's number is above its parent's, so the highest number
-    /// that was ever used still belongs to a group, and no retired number returns.
+    /// The next free number for a group of the parent's kind. It is enough to look at the existing
+    /// groups: a split replaces a group by groups with higher numbers, so the highest number ever
+    /// used still belongs to one of them.
     fileprivate static func nextSuccessor(
         of parent: ReplicaGroupID, after groups: [ReplicaGroupID]
     ) -> UInt32 {

@@ -1,10 +1,13 @@
-/// Limits that `apply` checks; part of the rules, and so the same on every replica.
+/// The limits that a state machine checks when it applies a command. They are part of the rules,
+/// and so are the same on every replica.
 ///
-/// A new limit is a property here and a line in `all`. That gives it its key in configuration
-/// files, in `/rookery/settings` and for `clusterctl set`, its bounds and its bytes in the log.
+/// A new limit is a property here and a line in `all`. That line defines the limit's bounds, its
+/// place in the encoded rules, and its key for configuration files, `/rookery/settings` and
+/// `clusterctl set`.
 public struct MachineLimits: Hashable, Sendable {
     /// Members of one group chat, creator included.
     public var chatMembersMaximum = Limits.chatMembersMaximum
+    /// The most Unicode scalars in the text of a message.
     public var textScalarsMaximum = Limits.textScalarsMaximum
     /// Bytes of paths, data and ACLs in the coordination tree.
     public var treeBytesMaximum = Limits.treeBytesMaximum
@@ -12,14 +15,16 @@ public struct MachineLimits: Hashable, Sendable {
 
     /// How long messages are kept at most; 0 for ever.
     public var retentionSeconds = 0
-    /// How many of a chat's newest messages are always counted exactly in unread counts.
+    /// How many of a chat's newest messages are always counted exactly in unread counts. The count
+    /// of older unread messages can be too high.
     public var recentMessagesCount = 128
     /// The most threads of one chat in which a member can have a read position.
     public var threadPositionsMaximum = 64
 
     public init() {}
 
-    /// The limits of a group whose log has no rules. They include none for the tree.
+    /// These limits as they apply to a group whose log has no rules yet, as in format 1. That
+    /// format does not limit the coordination tree.
     public var withoutLoggedRules: MachineLimits {
         var limits = known(in: .first)
         limits.treeBytesMaximum = .max
@@ -46,7 +51,7 @@ public struct MachineLimits: Hashable, Sendable {
             "coordination.treeBytesMaximum", \.treeBytesMaximum, 1_000...1_099_511_627_776,
             of: "bytes",
             "Bytes of all paths, data and ACLs of the coordination tree, which each node keeps in"
-                + " memory. Then clients can only delete."),
+                + " memory. At the limit, clients can only delete."),
         MachineLimit(
             "coordination.znodesMaximum", \.znodesMaximum, 10...1_000_000_000, of: "znodes",
             "Znodes of the coordination tree."),
@@ -59,16 +64,16 @@ public struct MachineLimits: Hashable, Sendable {
         MachineLimit(
             "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
             since: Feature.threadReadPositions.format,
-            "In one chat, a member has read positions in so many threads chosen by a call or a"
-                + " mention, and in as many others. Beyond that, the oldest no longer counts as"
-                + " unread."),
+            "In one chat, a member has read positions in this many threads that the member has"
+                + " followed, unfollowed or been mentioned in, and in as many others. Beyond that,"
+                + " the oldest no longer counts as unread."),
     ]
 
     public static let retention: MachineLimit = MachineLimit(
         "chats.retentionSeconds", \.retentionSeconds, 0...Int64(Limits.lifetimeSecondsMaximum),
         of: "seconds", since: Feature.expiry.format,
-        "All messages and their files expire at this age, also earlier ones; 0 keeps them. The next"
-            + " purge destroys them.")
+        "All messages and their files expire at this age, including existing ones; 0 keeps them."
+            + " The next purge destroys them.")
 
     /// The limits that a cluster of this format has.
     public static func all(in format: ClusterFormat) -> [MachineLimit] {
@@ -98,7 +103,7 @@ public struct MachineLimit: Sendable {
     public let unit: String
     /// The first format in which a cluster has the limit.
     public let format: ClusterFormat
-    /// What the limit is for.
+    /// The sentence that tells operators what the limit is for.
     public let effect: String
 
     init(

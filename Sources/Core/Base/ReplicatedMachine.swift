@@ -19,8 +19,8 @@ public protocol ReplicatedMachine: Sendable {
         _ command: Bytes, at position: AppliedPosition, into effects: inout [Effect]
     ) -> Reply
 
-    /// These rules are in force from now on, also for queries. Called for each change, and after a
-    /// restore, because the bytes of the state do not contain them.
+    /// These rules are in force from now on, also for queries. Called for each change, and after
+    /// the state was read from a snapshot, because the bytes of the state do not contain the rules.
     mutating func follow(_ rules: MachineRules)
 
     /// Whether the machine must learn of each new `Timeline`, through `follow`, before it gets a
@@ -34,18 +34,20 @@ public protocol ReplicatedMachine: Sendable {
     /// Answers a query about the present state. Like `apply`, it accepts any bytes.
     func answer(_ query: Bytes) -> Bytes
 
-    /// Like `answer`, but returns a read for a worker if the query needs flushed entries.
+    /// Like `answer`. But if the query needs flushed entries, the response is a job that reads the
+    /// history files on a worker thread, and computes the answer there.
     func respond(to query: Bytes) -> MachineResponse
 
     /// Like `respond`, but may cache what makes the next query cheaper. Such a cache is not part of
     /// the state, and changes no answer.
     mutating func serve(_ query: Bytes) -> MachineResponse
 
-    /// Offers the machine the answer that a worker has computed for a read from `serve`, so that
-    /// the machine can cache it.
+    /// Offers the machine the answer that a worker has computed for a job from `serve`, so that the
+    /// machine can cache it.
     mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
 
-    /// References to all partitions at this moment; cheap. A worker encodes it.
+    /// An immutable view of the present state. It is cheap to take, because it only holds
+    /// references. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
     /// The state with which a successor begins after a split: this state, reduced to the
@@ -68,18 +70,22 @@ public protocol ReplicatedMachine: Sendable {
 
     var lastFlush: HistoryFlush { get }
 
-    /// How much memory a flush would set free.
+    /// The memory of the entries that are not flushed yet, which a flush would set free.
     var openBytes: Int { get }
 
     /// Whether a flush is due, however little memory it would set free.
     var wantsFlush: Bool { get }
 
+    /// The command that orders the next flush.
+    ///
+    /// - Parameter stamp: a hash that the leader chooses to identify this flush.
     func flushCommand(stamp: UInt64) -> Bytes
 
     /// What the state needs on the disk. This visits every attachment, so it is slow.
     var flushedContents: FlushedContents { get }
 
-    /// Detaches a backup's state from its cluster's bucket, and returns whether that changed it.
+    /// Makes a state from a backup forget the S3 bucket of the cluster that was backed up. Returns
+    /// whether that changed the state.
     ///
     /// - Parameter address: a bucket prefix that no cluster owns yet, which gets the cold
     ///   attachment parts. With nil, all parts belong on the nodes' disks.
@@ -87,8 +93,9 @@ public protocol ReplicatedMachine: Sendable {
 
     /// `apply` cannot read history files, so the leader reads them before it proposes a command.
     ///
-    /// If `command` depends on flushed entries, the response is that command together with what the
-    /// entries say. It is valid until the next flush. The result is nil for nearly all commands.
+    /// If `command` depends on flushed entries, the response yields the command to propose: the
+    /// original, with what it must know of these entries added. That addition is valid until the
+    /// next flush. The result is nil for nearly all commands.
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
 
     /// The chat whose commands must keep their order: while one of them waits for `lookUp`, the
@@ -100,7 +107,7 @@ public protocol ReplicatedMachine: Sendable {
 
     /// Completes `pendingFlush` when its history file is durable.
     ///
-    /// - Parameter rows: the result of `PendingFlush.packRows`.
+    /// - Parameter rows: the compact form of each chat's state, from `PendingFlush.packRows`.
     mutating func adopt(rows: any Sendable) -> AdoptedFlush
 }
 
@@ -138,7 +145,7 @@ extension ReplicatedMachine {
 public protocol MachineReply: Sendable {
     func encoded() -> Bytes
 
-    /// The same bytes, which may be made in `arena`.
+    /// The same bytes as `encoded()`. They may be placed in `arena`, to save an allocation.
     func encoded(in arena: inout ByteArena) -> Bytes
 }
 

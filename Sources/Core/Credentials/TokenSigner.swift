@@ -2,7 +2,7 @@ public import Base
 
 /// Signs and verifies tokens without any stored state.
 ///
-/// A token is the base64url text of
+/// A token is the base64url text of these fields, each shown with its size in bytes:
 /// ```
 /// kind 1 | key id 1 | user 8 | device 8 | issued 8 | expires 8 | rest 16 | HMAC-SHA256 32
 /// ```
@@ -12,12 +12,17 @@ public import Base
 /// | --- | --- |
 /// | 1, access of generation 0 | random 16 |
 /// | 2, access of another generation | generation 4, random 12 |
-/// | 129, refresh as commit 66b1e09 issued it | random 16, of which the first 8 name the log-in |
+/// | 129, refresh of cluster format 1 | random 16, of which the first 8 name the log-in |
 /// | 130, refresh | log-in 8, generation 4, serial number 4 |
 ///
+/// Revoking the tokens of a device raises its generation. The serial number counts the refreshes of
+/// one log-in.
+///
 /// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
-/// `TokenEpoch`, unless that is `TokenEpoch.first`. `verify` checks the HMAC before it uses any
-/// other field except the key id, which selects the key.
+/// `TokenEpoch`, a number that the cluster stores and the token does not contain. When an operator
+/// replaces that number, all earlier tokens become invalid at once. Tokens from before cluster
+/// format 3 have `TokenEpoch.first`, which the HMAC leaves out. `verify` checks the HMAC before it
+/// uses any other field except the key id, which selects the key.
 ///
 /// Several keys may be valid. One signs new tokens; tokens of the others are accepted as well, so
 /// that a change of keys logs nobody out.
@@ -27,7 +32,9 @@ public struct TokenSigner: Sendable {
 
     private enum Kind: UInt8 {
         case access = 0x01
+        /// An access token of a generation above 0.
         case laterAccess = 0x02
+        /// The oldest kind of refresh token. It is still accepted, but no longer issued.
         case firstRefresh = 0x81
         case refresh = 0x82
     }
@@ -42,7 +49,7 @@ public struct TokenSigner: Sendable {
         let device: DeviceID
         let issued: WallTime
         let expires: WallTime
-        /// Its meaning depends on the kind.
+        /// The last 16 bytes of the claims. Their meaning depends on the kind of token.
         let rest: TokenNonce
     }
 
@@ -127,7 +134,8 @@ public struct TokenSigner: Sendable {
         return claims(in: bytes.slice(0..<claimsBytes))?.user
     }
 
-    /// 128 bits that nobody without the key can calculate, even from the nonce.
+    /// Derives a secret, such as that of an invitation, from a nonce that others may be able to
+    /// guess. Nobody without the key can calculate these 128 bits.
     public func secret(from nonce: TokenNonce) -> TokenNonce {
         // This message is shorter than the claims of a token, so its HMAC can never pass as the
         // signature of a token.

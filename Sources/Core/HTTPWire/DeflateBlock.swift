@@ -1,9 +1,13 @@
 /// The final block of a deflate stream (RFC 1951 §3.2).
 struct DeflateBlock {
     private enum Piece {
-        /// A byte, the end, or the length of a match.
+        /// A literal byte, the end of the block, or the length of a match. A match repeats earlier
+        /// bytes.
         case symbol(Int)
+        /// The code of the range that contains the distance back to the repeated bytes.
         case distance(Int)
+        /// The exact place within the range of a length or a distance: the lowest `count` of
+        /// `bits`.
         case extra(bits: Int, count: Int)
     }
 
@@ -12,6 +16,8 @@ struct DeflateBlock {
     private static let longestLengthSymbol: Int = 285
     /// In a shorter block, a table of codes takes more than it saves.
     private static let piecesForOwnCodesMinimum: Int = 1000
+    /// A block describes its two Huffman codes by their lengths, which it encodes in a third code.
+    /// This is the order in which it lists the lengths of that third code (RFC 1951 §3.2.7).
     private static let orderOfLengths: [Int] = [
         16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15,
     ]
@@ -59,13 +65,14 @@ struct DeflateBlock {
             case .extra(let bits, let count): write(bits: bits, count: count)
             }
         }
+        // Pad the last byte with zeros.
         write(bits: 0, count: 7)
         return bytes
     }
 
     // Source: RFC 1951 §3.2.6 — the lengths of the fixed codes.
     private mutating func beginWithFixedCodes() -> (symbols: HuffmanCode, distances: HuffmanCode) {
-        write(bits: 1, count: 2)
+        write(bits: 1, count: 2)  // The block type for fixed codes.
         let runs: [(bits: Int, count: Int)] = [(8, 144), (9, 112), (7, 24), (8, 8)]
         return (
             HuffmanCode(lengths: runs.flatMap { Array(repeating: $0.bits, count: $0.count) }),
@@ -80,13 +87,13 @@ struct DeflateBlock {
         let lengths: [Int] = symbols.lengths + distances.lengths
         var lengthCounts: [Int] = Array(repeating: 0, count: Self.orderOfLengths.count)
         for length in lengths { lengthCounts[length] += 1 }
-        let third = HuffmanCode(counts: lengthCounts, bitsMaximum: 7)
-        write(bits: 2, count: 2)
+        let lengthCode = HuffmanCode(counts: lengthCounts, bitsMaximum: 7)
+        write(bits: 2, count: 2)  // The block type for dynamic codes.
         write(bits: symbolCounts.count - Self.firstLengthSymbol, count: 5)
         write(bits: distanceCounts.count - 1, count: 5)
         write(bits: lengthCounts.count - 4, count: 4)
-        for length in Self.orderOfLengths { write(bits: third.lengths[length], count: 3) }
-        for length in lengths { write(length, in: third) }
+        for length in Self.orderOfLengths { write(bits: lengthCode.lengths[length], count: 3) }
+        for length in lengths { write(length, in: lengthCode) }
         return (symbols, distances)
     }
 

@@ -3,6 +3,7 @@ import Base
 /// Reads one body, according to its framing.
 struct HTTPBodyReader: Sendable {
     private enum State: Sendable {
+        /// The body has a `Content-Length`, and `left` bytes of it are missing.
         case counted(left: Int)
         case untilClose
         case chunkSize
@@ -76,6 +77,7 @@ struct HTTPBodyReader: Sendable {
             case .chunkSize, .chunk, .chunkEnd:
                 guard try stepChunk(from: &input) else { return nil }
             case .trailers(var trailers):
+                // Take `trailers` out of `state` meanwhile, so that it is changed without a copy.
                 state = .chunkSize
                 let isComplete = try trailers.read(from: &input)
                 state = .trailers(trailers)
@@ -129,6 +131,7 @@ struct HTTPBodyReader: Sendable {
     private static func chunkSize(in line: Bytes) throws(HTTPFailure) -> Int {
         var (size, digits) = (0, 0)
         while digits < line.count, let value = HTTPGrammar.hexadecimalValue(line[digits]) {
+            // More digits could overflow `Int`.
             guard digits < 15 else { throw .malformed("chunk size") }
             size = size << 4 | Int(value)
             digits += 1

@@ -10,6 +10,7 @@ public final class BucketClient {
         /// The body of the answer, unless it went into a file. Nil if there is no such object, or
         /// if `create` has found one.
         public let result: Result<[UInt8]?, BucketFailure>
+        /// What the answer's headers say about the expiry and the versions of the object.
         public var lifecycle = LifecycleFields()
     }
 
@@ -18,7 +19,7 @@ public final class BucketClient {
         var request: BucketRequest
         let bucket: String
         let start: Instant
-        /// Nil unless the client has a total limit.
+        /// Nil unless the retry policy limits the time for all attempts together.
         let deadline: Instant?
         /// The URL of the last attempt's server.
         var server: String
@@ -37,7 +38,8 @@ public final class BucketClient {
     /// The minimum speed of all transfers together. Without it, a server that trickles would keep a
     /// scheduled backup from ever ending.
     private static let bytesPerSecondMinimum = 16 << 10
-    /// The transfer that fetches the key of a role.
+    /// The id of the transfer that fetches a temporary access key, if the credentials are those of
+    /// an IAM role.
     private static let renewalID = HTTPTransfer.ID(rawValue: 0)
 
     private var environment: BucketEnvironment
@@ -45,20 +47,23 @@ public final class BucketClient {
     private let transfers: HTTPTransfers
 
     private var startedCount: UInt64 = 0
+    /// Until a request has succeeded, `clusterctl` retries only briefly: the address may be wrong.
     private var successesCount = 0
     private var random = SeededRandom(seed: SystemRandom.seed())
     private var notice: String?
     private var nextNotice = SystemClock.instant()
-    /// Requests that wait for their next attempt, or for a key.
+    /// Requests that wait for their next attempt, or for the temporary access key of an IAM role.
     private var waiting: [(pending: Pending, due: Instant)] = []
+    /// The attempts in progress. An attempt is aborted as too slow when its `timeLeft` is used up.
     private var running: [(pending: Pending, timeLeft: Duration)] = []
     private var finished: [Finished] = []
+    /// The cached lifecycle rules, by the bucket's name.
     private var rules: [String: ExpiryRules] = [:]
     /// For each bucket whose lifecycle rules are being read, the answers that wait for the rules,
     /// with the keys of their objects.
     private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [(Finished, String)])] = [:]
     private var roleKey: RoleKey?
-    /// Nil unless the key of a role is being fetched.
+    /// Nil unless a role's access key is being fetched.
     private var renewal: (identity: WebIdentity, deadline: Instant)?
 
     public init(
@@ -70,7 +75,7 @@ public final class BucketClient {
             proxy: proxy)
     }
 
-    /// Whether `wait` has work even without a request.
+    /// Whether a role's access key is being fetched. `wait` then has work even without a request.
     public var isRenewingKey: Bool { renewal != nil }
 
     /// A sentence for the operator about a request that keeps failing and is being retried. There
@@ -123,7 +128,8 @@ public final class BucketClient {
     // MARK: Lifecycle rules
 
     /// Finishes a request. If the answer announces an expiry in a versioned bucket, it first waits
-    /// until the bucket's lifecycle rules have been read (see `ExpiryRules`).
+    /// until the bucket's lifecycle rules have been read. Some servers announce an expiry even if
+    /// only old versions expire, and only the rules show that (see `ExpiryRules`).
     private func finish(_ answer: Finished, for key: String, in bucket: String) {
         var answer = answer
         if answer.lifecycle.expiry != nil, answer.lifecycle.isVersioned,
@@ -176,6 +182,8 @@ public final class BucketClient {
                 finished.append(Finished(id: pending.id, result: .failure(error)))
                 continue
             }
+            // The attempt gets the time that its bytes need at the minimum speed, and a fixed
+            // allowance for connecting and for the server's answer.
             let limit = policy.timeout * 5 + .seconds(request.bytes / Self.bytesPerSecondMinimum)
             running.append((pending, limit))
         }
@@ -194,7 +202,7 @@ public final class BucketClient {
         }
         let cause = renewal == nil ? "timed out" : "timed out before AWS_ROLE_ARN had a key"
         for (pending, _) in waiting where pending.isOverdue(at: now) {
-            repeatOrFail(
+            retryOrFail(
                 pending, after: FailedAttempt(cause: pending.lastCause ?? cause, isTransient: false)
             )
         }
@@ -229,11 +237,13 @@ public final class BucketClient {
             let ended = Finished(id: id, result: .success(answer.body), lifecycle: lifecycle)
             finish(ended, for: pending.request.action.key, in: pending.bucket)
         case .success(let answer): serverDidRefuse(pending, BucketRefusal(answer))
-        case .failure(let failure): repeatOrFail(pending, after: FailedAttempt(failure))
+        case .failure(let failure): retryOrFail(pending, after: FailedAttempt(failure))
         }
     }
 
     private func serverDidRefuse(_ pending: Pending, _ refusal: BucketRefusal) {
+        // Two refusals are ordinary results: `create` has found an object, or there is no object to
+        // read or delete.
         let isAnswer =
             if case .create = pending.request {
                 refusal.isFailedCondition
@@ -243,6 +253,8 @@ public final class BucketClient {
         if isAnswer {
             return finished.append(Finished(id: pending.id, result: .success(nil)))
         }
+        // `create` is a write with `If-None-Match`. A server that does not implement that header
+        // gets a plain write.
         if refusal.isUnsupported, case .create(let key, let body) = pending.request {
             var plain = pending
             plain.request = .write(key: key, body)
@@ -254,18 +266,18 @@ public final class BucketClient {
                 ". The key needs s3:GetObject. Some servers also answer so for a missing object,"
                 + " unless the key has s3:ListBucket on the whole bucket"
         }
-        // Some services allow one write a second for each key, and claiming a prefix writes the
-        // same key twice.
+        // Some services allow only one write a second to each object, so wait that long. A cluster
+        // that takes ownership of a prefix creates one object twice, to test `If-None-Match`.
         if case .create = pending.request { failed.retryAfter = failed.retryAfter ?? .seconds(1) }
         if refusal.isStaleKey, case .role = environment.credentials {
             roleKey = nil
             failed.cause = "the server refuses the key of AWS_ROLE_ARN (\(refusal.answer))"
             failed.isTransient = true
         }
-        repeatOrFail(pending, after: failed)
+        retryOrFail(pending, after: failed)
     }
 
-    private func repeatOrFail(_ pending: Pending, after failed: FailedAttempt) {
+    private func retryOrFail(_ pending: Pending, after failed: FailedAttempt) {
         var pending = pending
         let now = SystemClock.instant()
         let since = pending.firstFailure ?? now
@@ -289,7 +301,7 @@ public final class BucketClient {
         nextNotice = now + Self.noticeInterval
     }
 
-    // MARK: Keys
+    // MARK: Access keys
 
     /// Returns the signer for the next attempts, or nil while a role has no valid key. It also
     /// starts the renewal of that key when it is due.
@@ -317,7 +329,7 @@ public final class BucketClient {
         case .success(let signer): roleKey = RoleKey(signer, receivedAt: now)
         case .failure where roleKey?.signer(at: now) != nil: roleKey?.renewalDidFail(at: now)
         case .failure(let failed):
-            for pending in takeDue(at: now) { repeatOrFail(pending, after: failed) }
+            for pending in takeDue(at: now) { retryOrFail(pending, after: failed) }
         }
     }
 }

@@ -1,14 +1,14 @@
 import Base
 import SystemIO
 
-/// An error response from a bucket's server or from the token service.
+/// An error response from a bucket's server, or from the service that issues temporary keys (STS).
 struct BucketRefusal: CustomStringConvertible {
     private let status: Int
     private let code: String?
     private let message: String?
     let retryAfter: Duration?
 
-    /// Reads only the code and the message: the other fields of an error may repeat the keys.
+    /// Reads only the code and the message: the other fields of an error may quote the access keys.
     init(_ answer: HTTPTransfer.Answer) {
         let error = XMLText(answer.body)
         (status, code, message) = (answer.status, error["Code"], error["Message"])
@@ -28,6 +28,7 @@ struct BucketRefusal: CustomStringConvertible {
 
     /// Whether the same request may succeed a moment later.
     var isTransient: Bool {
+        // STS may answer "InvalidIdentityToken" to a valid token if it cannot reach its issuer.
         let codes = [
             "RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch", "BadDigest",
             "IDPCommunicationError", "Throttling", "ConditionalRequestConflict",
@@ -67,9 +68,9 @@ struct BucketRefusal: CustomStringConvertible {
             "the server wants the bucket in the host name: put {bucket} into AWS_ENDPOINT_URL"
         case (300..<400, _), (_, "AuthorizationHeaderMalformed"):
             "the bucket is elsewhere: check AWS_ENDPOINT_URL and AWS_REGION"
-        case (401, _), (403, _): "the server refuses this to these keys"
+        case (401, _), (403, _): "the access keys have no permission for this"
         case (500..., _): "the server fails"
-        case (_, nil), (_, "NoSuchKey"): "this is no answer of S3: check AWS_ENDPOINT_URL"
+        case (_, nil), (_, "NoSuchKey"): "the answer does not look like S3: check AWS_ENDPOINT_URL"
         default: "the server refuses"
         }
     }

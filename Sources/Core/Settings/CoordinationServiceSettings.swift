@@ -22,7 +22,8 @@ public struct CoordinationServiceSettings: Sendable {
     public var pathBytesMaximum = 16 << 10
     /// The most names in the path of a new znode.
     public var pathDepthMaximum = 128
-    /// Unanswered requests of one connection. Then the node stops reading from it.
+    /// The most unanswered requests of one connection. At this number the node stops reading from
+    /// it.
     public var outstandingMaximum = 1_000
     /// Unsent bytes at which the requests of a connection pause.
     public var backlogBytesPausing = 1 << 20
@@ -36,14 +37,17 @@ public struct CoordinationServiceSettings: Sendable {
     public var leaderlessTimeout: Duration = .seconds(3)
     /// How long a client that has seen a later state waits for this node to catch up.
     public var catchUpTimeout: Duration = .seconds(1)
-    /// How long a write that was sent to an earlier leader may stay unanswered.
+    /// How long a write that was sent to an earlier leader may stay unanswered. Then its connection
+    /// is closed.
     public var lostWriteTimeout: Duration = .seconds(2)
     /// The time limit from the start of a connection to its first frame.
     public var handshakeTimeout: Duration = .seconds(10)
-    /// Whether clients that accept it may read while there is no leader.
+    /// Whether ZooKeeper's read-only mode is on: while there is no leader, clients that allow that
+    /// mode may still read.
     public var servesReadOnly = true
-    /// The four-letter words that are answered; nil for all. They need no log-in, so by default
-    /// none shows sessions or paths, or resets statistics.
+    /// Which of ZooKeeper's four-letter words, its commands for monitoring, are answered; nil for
+    /// all. They need no log-in, so the default leaves out those that show sessions or paths, or
+    /// reset statistics.
     public var wordsAllowed: Set<String>? = Self.words.subtracting([
         "cons", "crst", "dump", "srst", "wchc", "wchp",
     ])
@@ -51,7 +55,8 @@ public struct CoordinationServiceSettings: Sendable {
     public var users: [CoordinationUser] = []
     /// The superuser as `user:digest`, like ZooKeeper's `superDigest`.
     public var superDigest: Bytes?
-    /// The version that `srvr` reports. Clients expect three numbers, a hyphen and a name.
+    /// The version that the four-letter word `srvr` reports. Clients expect three numbers, a hyphen
+    /// and a name.
     public var versionText = "3.8.0-rookery"
     /// The build date that `srvr` reports, in the only form that clients accept.
     public var builtText = "01/02/2026 15:04 GMT"

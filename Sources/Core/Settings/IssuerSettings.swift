@@ -1,7 +1,9 @@
 public import Base
 
-/// A server that signs assertions with private keys, such as an OpenID Connect provider.
+/// The settings of an issuer: an identity provider, such as one for OpenID Connect. Its users log
+/// in with JSON Web Tokens (assertions), which it signs with its private keys.
 public struct IssuerSettings: Hashable, Sendable {
+    /// The most issuers of a cluster.
     public static let countMaximum = 8
 
     /// Where its public keys are.
@@ -23,6 +25,7 @@ public struct IssuerSettings: Hashable, Sendable {
 
     /// How a browser gets an ID token.
     public struct Web: Hashable, Sendable {
+        /// The title of the issuer's button on the log-in screen.
         public let title: String
         public let scope: String
         public let authorizationEndpoint: String
@@ -30,7 +33,8 @@ public struct IssuerSettings: Hashable, Sendable {
         /// Whether nodes exchange authorization codes for ID tokens. Configuring a client secret
         /// turns this on as well.
         public var exchangesCodes = false
-        /// Whether the client secret goes into the form, and not into `Authorization`.
+        /// Whether a node sends the client secret to the token endpoint in the request's body, and
+        /// not in the header `Authorization`.
         public var hasSecretInBody = false
 
         public init(
@@ -51,13 +55,15 @@ public struct IssuerSettings: Hashable, Sendable {
     public let audiences: [String]
     public let keys: Keys
     public var demands: [Demand] = []
-    /// Whether `sub` is the `external` id that server keys and imports use.
+    /// Whether the claim `sub` is the user's external id: the app's own id for the user, which
+    /// server keys and imports use too.
     public var sharesUsers = false
     /// The claim that names the user in place of `sub`.
     public var subjectClaim: String?
     /// The claim to try first for the display name.
     public var nameClaim: String?
-    /// Whether its access tokens log in, also with `accounts.strict`.
+    /// With the setting `accounts.strict`, users may log in only with ID tokens. This allows the
+    /// issuer's access tokens as well.
     public var allowsAccessTokens = false
     public var web: Web?
 
@@ -69,7 +75,8 @@ public struct IssuerSettings: Hashable, Sendable {
         self.keys = keys
     }
 
-    /// These settings for a node that has read `secrets`.
+    /// These settings for a node that has read `secrets`. If they contain a client secret for this
+    /// issuer, the node exchanges authorization codes.
     public func completed(by secrets: NodeSecrets) -> Self {
         var issuer = self
         if secrets.issuers[name] != nil { issuer.web?.exchangesCodes = true }

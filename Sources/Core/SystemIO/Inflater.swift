@@ -3,7 +3,8 @@ import Glibc
 
 /// Unpacks one DEFLATE stream (RFC 1951) with the system's zlib.
 public final class Inflater {
-    /// Source: z_stream in zlib.h. It has 14 words, and we use four of them.
+    /// The positions of fields in zlib's struct z_stream, which this class treats as an array of
+    /// machine words. `count` is the struct's size. Source: zlib.h.
     private enum Word {
         static let (input, inputCount, output, outputCount, count) = (0, 1, 3, 4, 14)
     }
@@ -27,7 +28,8 @@ public final class Inflater {
         (self.inflate, self.end, self.crc32) = (inflate, end, crc32)
         stream = .allocate(capacity: Word.count)
         stream.initialize(repeating: 0, count: Word.count)
-        // A negative window size means that the stream has no header.
+        // The window has 2^15 bytes, and the minus means that the stream has no header. "1" is the
+        // major version of zlib that this code expects.
         guard begin(stream, -15, "1", Int32(Word.count * MemoryLayout<UInt>.size)) == 0 else {
             throw SystemCallFailure("inflateInit2", code: ENOMEM)
         }
@@ -55,6 +57,7 @@ public final class Inflater {
         let used = input.count - Int(stream[Word.inputCount])
         output.removeLast(Int(stream[Word.outputCount]))
         input = input.suffix(from: used)
+        // 0 is Z_OK, and 1 is Z_STREAM_END.
         return (0...1).contains(status) && used + output.count > 0 ? Bytes(output) : nil
     }
 

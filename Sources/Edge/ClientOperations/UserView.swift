@@ -6,8 +6,8 @@ import MessageWire
 
 /// Runs one reading call of the client API for an operator, as a user would get it.
 ///
-/// It needs no token and no device, so it changes nothing and works for a disabled user. It takes
-/// the calls that a server key with `read` may make on behalf of the user.
+/// It needs no token and no device, so it changes nothing and works for a disabled user. It allows
+/// the calls that a server key with the right `read` may make on behalf of the user.
 public struct UserView: Sendable {
     public enum Progress: Sendable {
         /// Send this request, and pass its response to `next`.
@@ -56,7 +56,8 @@ public struct UserView: Sendable {
     }
 
     private mutating func progress(after step: Step) -> Progress {
-        // Skip the repairs that a read may send on the side. A view must change nothing.
+        // A read may also send a command, for example to store that a chat has returned from the
+        // archive. Skip it, because a view must change nothing.
         if case .tell(_, let next) = step { return progress(after: next) }
         if case .ask(let request) = step { return .ask(request) }
         operation = nil

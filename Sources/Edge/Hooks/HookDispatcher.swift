@@ -5,18 +5,20 @@ public import MessageWire
 public import Placement
 public import Settings
 
-/// Sends events from the replica groups that this node leads to hooks and push services. The
-/// manual's `hooks.md` describes what they get.
+/// Sends events from the replica groups that this node leads to hooks (webhooks at the operator's
+/// servers) and to push services. The manual's `hooks.md` describes what they get.
 ///
 ///     group ──▶ HookReader ──events──▶ HookQueue ──requests──▶ hook or service
 ///                    ▲─────────fates────────┘
 ///
-/// Each hook or service is a **destination**, and has readers for each group. A reader makes
-/// events, and later learns the **fate** of each: it is done, or must be read and sent again.
+/// Each hook or service is a **destination**, and has readers for each group. A reader turns what
+/// is new in its group into events. It later learns the **fate** of each event: the event is done,
+/// or must be read and sent again.
 public struct HookDispatcher: Sendable {
     public enum Directive: Sendable {
-        /// Pass the results of `ask` and `work` to `handle`.
+        /// Send this request to a replica group, and pass the answer to `handle`.
         case ask(RequestID, ClusterRequest)
+        /// Send this request to a hook or a push service, and pass the answer to `handle`.
         case work(RequestID, HookWork)
         /// Find out which of these users have a session, and pass those to `probe`.
         case findConnected([UserID])
@@ -34,12 +36,15 @@ public struct HookDispatcher: Sendable {
         public let event: HookObservation
     }
 
+    /// A reader, with what is needed to schedule it.
     private struct Running: Sendable {
         let id: HookReaderID
         let group: ReplicaGroupID
+        /// The index in `destinations`.
         let destination: Int
         var reader: any HookReader
-        /// Whether the reader keeps a position in its group, and so ends with the leadership.
+        /// Whether the reader ends when this node stops leading the group. Such a reader stores in
+        /// the group how far it has got, which is called its *position*.
         let needsLeadership: Bool
         var deadline: Instant?
         /// Whether the reader has had input or output since it was last idle.
@@ -54,6 +59,7 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Who gets the answer to a request to a replica group.
     private enum Purpose: Sendable {
         case reader(HookReaderID, HookQuestion, isDeferrable: Bool)
         case presence
@@ -61,14 +67,18 @@ public struct HookDispatcher: Sendable {
     }
 
     private var destinations: [HookDestination]
+    /// The membership and message groups that this node leads.
     private var groups: [ReplicaGroupID] = []
+    /// The membership group that stores users' abuse reports.
     public private(set) var reportsGroup: ReplicaGroupID?
-    /// Ascending by id.
+    /// All readers, ascending by id.
     private var running: [Running] = []
     private var recentNews = RecentAccountNews()
+    /// Finds out which users are using the app, and so need no notification yet.
     private var presence = PresenceProbe()
-    /// The open requests to replica groups, and those to destinations. Neither is iterated.
+    /// The unanswered requests to replica groups.
     private var questions: [RequestID: Purpose] = [:]
+    /// The unanswered requests to destinations.
     private var requests: [RequestID: (destination: Int, sent: HookDestination.Sent)] = [:]
     private var lastNumber: UInt64 = 0
     private var directives = DirectiveQueue<Directive>()
@@ -77,9 +87,11 @@ public struct HookDispatcher: Sendable {
     public private(set) var nextDeadline: Instant?
     /// What to log. The node takes these together with the directives.
     public var observations: [Observation] = []
-    /// The longest time for which the nodes put off a deferrable query; zero if they defer none.
+    /// In a large cluster, nodes delay queries that are not urgent, to send them together with
+    /// other traffic. This is the longest such delay, or zero.
     public var queryDeferral: Duration = .zero
-    /// The message groups in which this node has seen a position for each of the `entryReaders`.
+    /// The message groups that are known to store a position for each of the `entryReaders`, so
+    /// that the node need not register new hooks there.
     public var preparedGroups = SortedMap<ReplicaGroupID, Bool>()
 
     public init(_ hooks: [HookSettings], push: PushSettings) {
@@ -93,13 +105,14 @@ public struct HookDispatcher: Sendable {
     public var hasDirectives: Bool { !directives.isEmpty || !observations.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
 
-    /// Whether the query of an `ask` may wait to share frames with others.
+    /// Whether the query of an `ask` may be delayed: see `queryDeferral`.
     public func isDeferrable(_ request: RequestID) -> Bool {
         guard case .reader(_, _, true)? = questions[request] else { return false }
         return queryDeferral > .zero
     }
 
-    /// The names under which a message group keeps the positions of the hooks that take entries.
+    /// The names under which a message group stores the positions of the hooks that get chat
+    /// entries.
     public func entryReaders(of group: ReplicaGroupID) -> [Bytes] {
         destinations.flatMap { Self.readers(of: group, for: $0) }
             .compactMap { ($0 as? EntryReader)?.backlog?.name }
@@ -108,6 +121,7 @@ public struct HookDispatcher: Sendable {
     // MARK: For operators
 
     public var hookStates: [HookState] { destinations.compactMap(\.hookState) }
+    /// A line for each hook whose requests have all failed for ten minutes.
     public var parked: [String] { destinations.compactMap(\.parked) }
     public var problems: [String] { parked + destinations.compactMap(\.skipped) }
 
@@ -115,7 +129,8 @@ public struct HookDispatcher: Sendable {
         destinations.compactMap { $0.service(at: now) }
     }
 
-    /// Where the readers of a hook or a service keep their positions.
+    /// For each reader of this hook or service that has a position: the group that stores the
+    /// position, and the name under which it does.
     public func positions(of name: String) -> [(group: ReplicaGroupID, reader: Bytes)] {
         running.filter { destinations[$0.destination].name == name }
             .compactMap(\.reader.backlog).map { ($0.group, $0.name) }
@@ -123,7 +138,9 @@ public struct HookDispatcher: Sendable {
 
     // MARK: Events
 
-    /// - Parameter led: the membership and message groups that this node leads now.
+    /// - Parameters:
+    ///   - led: the membership and message groups that this node leads now.
+    ///   - accounts: says which membership group stores each partition.
     public mutating func timeDidAdvance(
         to now: Moment, leading led: [ReplicaGroupID], accounts: PartitionMap
     ) {
@@ -145,8 +162,8 @@ public struct HookDispatcher: Sendable {
         }
     }
 
-    /// Records which chats the group has counted in users' badges. Call it before passing on the
-    /// changes that the group has applied after that count.
+    /// Records which chats the group has counted in users' badges, the unread totals on the app's
+    /// icon. Call it before passing on the changes that the group has applied after that count.
     public mutating func record(_ badges: [BadgeShare], in group: ReplicaGroupID) {
         guard !badges.isEmpty else { return }
         for index in running.indices where running[index].group == group {
@@ -154,6 +171,7 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Takes a change of an account that may need a push notification, such as a friend request.
     /// Call it on each replica of the group. Followers keep the news in case they become leader.
     public mutating func record(_ news: AccountNews, in group: ReplicaGroupID, at now: Moment) {
         guard !isEmpty, !RecentAccountNews.isReplay(news, at: now.wall) else { return }
@@ -201,6 +219,8 @@ public struct HookDispatcher: Sendable {
         advance(index, to: now)
     }
 
+    /// Takes the result of `findConnected`. Those of the users who have a push token are then
+    /// pinged.
     public mutating func probe(_ connected: [UserID], at now: Moment) {
         presence.ask(connected, at: now.monotonic)
         while let lookup = presence.nextLookup(at: now.wall) { ask(lookup, for: .presence) }
@@ -217,6 +237,8 @@ public struct HookDispatcher: Sendable {
         return index < running.count && running[index].id == id ? index : nil
     }
 
+    /// Starts the readers of the groups in `led`, and ends those of groups that the node no longer
+    /// leads.
     private mutating func follow(
         _ led: [ReplicaGroupID], reportsIn reports: ReplicaGroupID, at now: Moment
     ) {
@@ -291,7 +313,7 @@ public struct HookDispatcher: Sendable {
         if let hook, hook.events.contains(where: HookSettings.entryKinds.contains) {
             readers.append(EntryReader(for: hook, in: group))
         }
-        if target.rings || target.wantsSilentEvents {
+        if target.wantsMessages || target.wantsSilentEvents {
             readers.append(NotificationReader(for: target, in: group))
         }
         return readers
@@ -345,6 +367,9 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Takes the app's own ids of users and chats, which a hook wants in its events. The events
+    /// that have waited for them go into the hook's only queue, or are read again if the look-up
+    /// has failed.
     private mutating func takeExternalIDs(
         _ answer: ClusterResponse, for destination: Int, at now: Instant
     ) {

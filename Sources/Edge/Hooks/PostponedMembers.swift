@@ -2,20 +2,22 @@ import Base
 import MessageWire
 import Settings
 
-/// The members who were using the app when a message should have notified them.
+/// The members who were using the app when they should have got a message's push notification.
 ///
 /// Such a member may still miss the message, so the notification is postponed and not dropped. The
-/// member is checked about once a minute, and is notified once absent, or after ten minutes.
-/// Reading the chat ends the wait.
+/// member is checked about once a minute, and is notified when no longer using the app, or after
+/// ten minutes. Reading the chat ends the wait.
 ///
-/// The reader's replicated position in the chat stays before these messages, so that a new leader
-/// finds them too. This type remembers how far the other members are done, so that they are not
-/// notified again.
+/// The message group stores a *position* for each chat, up to which `NotificationReader` has
+/// handled the entries. The position stays before the postponed messages, so that a new leader
+/// finds them too. This type remembers up to which entry the other members have been handled, so
+/// that they are not notified again. A *span* is a range of a chat's entries.
 struct PostponedMembers: Sendable {
+    /// The postponement of one member's notification.
     struct Wait: Sendable {
         /// The messages up to here were handled for the member.
         let after: SequenceNumber
-        /// From then on, a check notifies the member even if they are present.
+        /// From then on, a check notifies the member even if they are using the app.
         let endsAt: Instant
 
         init(after: SequenceNumber, at now: Instant) {
@@ -27,7 +29,7 @@ struct PostponedMembers: Sendable {
         }
     }
 
-    /// Nothing depends on its order.
+    /// A dictionary's order is random, so nothing may depend on it.
     typealias Waits = [UserID: Wait]
 
     private struct Chat: Sendable {
@@ -40,18 +42,22 @@ struct PostponedMembers: Sendable {
         var position: SequenceNumber
         /// The newest entry since the first wait began.
         var newest = SequenceNumber.zero
+        /// Whether the span that `work` has last returned includes the check of the waiting
+        /// members.
         var isDue = false
 
         /// The entries up to here are done for all members.
         var handledForAll: SequenceNumber { waits.values.reduce(handled) { min($0, $1.after) } }
     }
 
-    /// The time until the next check. A user is present for this long after using the app.
+    /// The time until the next check. A user counts as using the app for this long after their last
+    /// activity.
     static let delay: Duration = .seconds(60)
     /// The longest postponement. Without it, an app that stays in the foreground would hold back
     /// the chat's position for ever.
     static let waitMaximum: Duration = .seconds(600)
-    /// The most chats with postponed members. Each search for new entries has to list them all.
+    /// The most chats with postponed members. Each query for new entries names all of them, so that
+    /// the message group skips them.
     private static let chatsMaximum = 16_384
     private static let membersMaximum = 1 << 18
 
@@ -108,7 +114,7 @@ struct PostponedMembers: Sendable {
     /// The entries to handle now, which may be none. If the check of the waiting members is due
     /// (`isDue`), the span also has their earlier entries.
     ///
-    /// - Parameter behind: from the replicated position to the chat's head.
+    /// - Parameter behind: the entries after the stored position, up to the chat's newest entry.
     mutating func work(in behind: ChatSpan, at now: Instant) -> (span: ChatSpan, isDue: Bool) {
         guard var chat = chats[behind.chat] else { return (behind, false) }
         chat.position = behind.after
@@ -126,14 +132,14 @@ struct PostponedMembers: Sendable {
         let (waits, handled) = (chat.waits, chat.handled)
         membersCount -= waits.count
         (chat.waits, chat.due) = ([:], nil)
-        // If a notification fails, the whole span is found again.
+        // Move `handled` back, so that `work` returns the whole span again if a notification fails.
         (chat.handled, chat.isDue) = (span.after, false)
         chats[span.chat] = chat
         return (waits, max(handled, span.after))
     }
 
-    /// Ends a span that `work` has returned. Returns the entries that the replicated position can
-    /// pass now.
+    /// Ends a span that `work` has returned. Returns the entries over which the chat's stored
+    /// position can now advance.
     mutating func finish(_ span: ChatSpan) -> ChatSpan {
         guard var chat = chats[span.chat] else { return span }
         chat.handled = span.through

@@ -1,22 +1,24 @@
 package import Base
 import MessageWire
 
-/// Finds the members whose devices need a silent event. If Anna reads a chat on her laptop, her
-/// phone must remove the chat's notification and lower its badge. The same holds if she leaves the
-/// chat, or an unread message is deleted.
+/// Finds the members whose devices need a silent event: a push notification that shows nothing. If
+/// Anna reads a chat on her laptop, her phone must remove the chat's notification and lower its
+/// badge. The same holds if she leaves the chat, or an unread message is deleted.
 ///
-/// All this is kept only in memory, so a new leader knows nothing. For read marks, the type
-/// remembers who needs no event. A new leader therefore sends one too many, and never one too few.
-/// Other users can cause leaves and deletions at will, so for those it remembers who does need an
-/// event, and a new leader sends one too few.
+/// The message group's leader keeps all this only in memory, so a new leader knows nothing. For
+/// read marks, it remembers who needs no event. So a new leader may send a needless event, but
+/// omits none. Other users can delete messages and remove members at will, and must not be able to
+/// wake a phone by that alone. So for these it remembers who does need an event, and a new leader
+/// may omit one.
 package struct ReadElsewhere: Sendable {
     private struct Key: Hashable, Sendable {
         let chat: ChatID
         let user: UserID
     }
 
-    /// In a chat request, only this many deletions and removals cause an event. Otherwise the
-    /// sender could wake the recipient's phone without end, by sending and deleting messages.
+    /// A *retraction* is the deletion of an unread message, or the member's removal from the chat.
+    /// In a chat request, only this many cause an event. Otherwise the sender could wake the
+    /// recipient's phone without end, by sending and deleting messages.
     private static let requestRetractionsMaximum = 3
 
     /// Members who need no event: they have read everything since the chat last notified them, or
@@ -28,15 +30,21 @@ package struct ReadElsewhere: Sendable {
     private var counted = RecentValues<Key, Void>()
     /// The chats and the blocked authors that each user's last badge has left out, if any.
     private var exceptions = RecentValues<UserID, (chats: [ChatID], authors: [UserID])>()
+    /// How many retractions each member has had.
     private var retractionCounts = RecentValues<Key, Int>()
+    /// The result: the members who will get a silent event.
     var updates = SilentUpdates(mergesChats: false)
 
     package init() {}
 
     package var nextDue: Instant? { updates.nextDue }
 
-    /// - Parameter isThread: whether the user has read a thread. `mark` then only has the user's
-    ///   unchanged position in the chat.
+    /// Records that a user has read messages of a chat.
+    ///
+    /// - Parameters:
+    ///   - left: what is still unread in the chat.
+    ///   - isThread: whether the user has read a thread. `mark` then only has the user's unchanged
+    ///     position in the chat.
     mutating func record(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant)
     {
         guard let read = mark.read else { return }
@@ -48,8 +56,8 @@ package struct ReadElsewhere: Sendable {
         updates.add(read, of: mark.user, in: mark.chat, needsTime: isThread, at: now)
     }
 
-    /// Records that a badge on the user's devices counts these chats, whichever chat it was sent
-    /// for.
+    /// Records that a badge on the user's devices counts these chats, whichever chat its
+    /// notification was about.
     mutating func record(_ badge: BadgeShare) {
         for chat in badge.chats {
             let key = Key(chat: chat, user: badge.user)
@@ -60,6 +68,7 @@ package struct ReadElsewhere: Sendable {
         if count == 0 {
             exceptions.remove(badge.user)
         } else {
+            // The weight makes long lists take more of the table's capacity.
             exceptions.set((badge.uncounted, badge.blocked), for: badge.user, weight: 1 + count / 8)
         }
     }
@@ -83,14 +92,17 @@ package struct ReadElsewhere: Sendable {
         updates.add(member, at: now)
     }
 
-    mutating func recordRinging(for user: UserID, in chat: ChatID) {
+    /// Records that a notification for the member is being prepared.
+    mutating func recordNotifying(for user: UserID, in chat: ChatID) {
         quiet.remove(Key(chat: chat, user: user))
     }
 
+    /// Records that a notification for the member was sent.
     package mutating func recordNotified(_ user: UserID, in chat: ChatID) {
         notified.insert(Key(chat: chat, user: user))
     }
 
+    /// Records that the user has left the chat or was removed, or that the chat was deleted.
     package mutating func recordLeave(
         of user: UserID, from chat: ChatID, seq: SequenceNumber, at now: Instant
     ) {
@@ -100,7 +112,8 @@ package struct ReadElsewhere: Sendable {
         quiet.insert(key)
         guard !wasQuiet else { return }
         counted.remove(key)
-        // After a leave, the chat is a chat request only if somebody has added the user again.
+        // The user has left, so `skipsRequest` matters only if somebody adds the user again, which
+        // can make the chat a chat request.
         let member = SilentUpdates.Member(
             chat: chat, user: user, after: seq, isSilent: true,
             skipsRequest: countRetraction(for: key))

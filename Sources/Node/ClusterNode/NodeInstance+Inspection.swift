@@ -13,13 +13,13 @@ public import Placement
 public import Raft
 public import Replication
 
-/// For the simulator, which checks a node from outside.
+/// Read-only views of a node, mostly for the simulator, which checks a node from outside.
 extension NodeInstance {
-    /// The last durable frame of this node's log.
+    /// The number of the last durable frame, or unit of writing, in this node's write-ahead log.
     public var durableFrame: UInt64 { storage.durableFrame }
     /// The last frame of the peer's log that this node has heard of.
     public func heardFrame(of node: NodeID) -> UInt64? { rollback.remembered(of: node)?.mark.frame }
-    /// Whether the node may vote and acknowledge.
+    /// Whether the node may vote and acknowledge log entries in Raft.
     public var takesPart: Bool { isReady }
 
     /// The map by which this node routes requests about chats.
@@ -39,7 +39,7 @@ extension NodeInstance {
     public func applied(of group: ReplicaGroupID) -> LogIndex { replicas.applied(of: group) }
     /// A hash over the whole state of the group's replica. Slow.
     public func digest(of group: ReplicaGroupID) -> UInt64 { replicas.digest(of: group) }
-    /// The present answer of this node's state machine.
+    /// The answer of this node's own replica, without asking the leader.
     public func localAnswer(to query: Bytes, in group: ReplicaGroupID) -> Bytes? {
         replicas.answer(query, of: group)
     }
@@ -55,12 +55,13 @@ extension NodeInstance {
         tables.checkInvariants(against: replicas.tree)
     }
 
-    /// Shows each replica's Raft, in order of groups.
+    /// Calls `body` with the Raft state of each replica, in order of groups.
     public func forEachReplica(_ body: (RaftInstance) -> Void) {
         for group in replicas.groups { replicas.readRaft(of: group, body) }
     }
 
-    /// Shows this node's replica of the coordination tree, if there is one, with its Raft.
+    /// Calls `body` with the Raft state and the state machine of the coordination group, if this
+    /// node has a replica of it.
     public func withCoordination(_ body: (RaftInstance, CoordinationMachine) -> Void) {
         replicas.readCoordination { body($0.raft, $0.machine) }
     }
@@ -77,10 +78,11 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
-    /// For the shell; see `RequestRouter.commandsQueuedSince`.
+    /// Tells the shell since when commands have been queued: see
+    /// `RequestRouter.commandsQueuedSince`.
     public var commandsQueuedSince: Instant? { router.commandsQueuedSince }
 
-    /// The node to which sections go over this connection; nil if it belongs to other nodes.
+    /// The peer to which this connection leads; nil if it is a relay between other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? { peers.peer(over: connection) }
 
     /// The time that this node tells its clients.
@@ -104,20 +106,23 @@ extension NodeInstance {
         replicas.withMachine(of: group) { $0.flushedContents.parts } ?? []
     }
 
-    /// Nil if the replica's state has no bucket.
+    /// The replica's state of the S3 bucket for attachments. Nil if it has no bucket.
     public func bucketState(of group: ReplicaGroupID) -> BucketSummary? {
         replicas.withMachine(of: group) { $0.bucket } ?? nil
     }
 
-    /// The attachment parts that are only in the bucket. Slow, like `partsPendingDeletion`.
+    /// The attachment parts that are only in the bucket. Slow.
     public func coldParts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.coldParts } ?? []
     }
 
+    /// The parts of deleted attachments that the leader still has to delete from the bucket. Slow.
     public func partsPendingDeletion(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.partsPendingDeletion } ?? []
     }
 
+    /// What the replica's state says about the part's object in the bucket, such as that it must
+    /// exist.
     public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {
         replicas.withMachine(of: group) { $0.standing(of: part) }
     }

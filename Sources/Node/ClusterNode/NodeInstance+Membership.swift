@@ -10,8 +10,8 @@ import Placement
 import Replication
 import Settings
 
-/// Connects the calls about accounts, the outboxes and the cross-partition commands to the rest of
-/// the node.
+/// Connects the requests about accounts (`AccountRequests`), the outboxes and the cross-partition
+/// commands to the rest of the node.
 extension NodeInstance {
     mutating func carryOutAccountRequests(at moment: Moment) {
         var taken = Drain(accountRequests.takeDirectives())
@@ -23,15 +23,15 @@ extension NodeInstance {
         _ directive: AccountRequests<RequestPurpose>.Directive, at moment: Moment
     ) {
         switch directive {
-        case .send(let one, let step):
+        case .send(let request, let step):
             let purpose: RequestPurpose = accountRequests.purpose(of: step) ?? .unawaited
-            var handling = handling(one.repetition, for: purpose)
+            var handling = handling(request.repetition, for: purpose)
             // A later step of a change counts as the node's own request, so that it is not refused
             // under load. A refusal would leave the change half done, and the retry would add to
             // the load.
-            if one.continuesChange { handling.origin = .node }
+            if request.continuesChange { handling.origin = .node }
             router.submit(
-                one.payload, to: one.place, as: one.kind, handling, for: .step(step),
+                request.payload, to: request.place, as: request.kind, handling, for: .step(step),
                 at: moment.monotonic)
         case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
         }
@@ -55,6 +55,8 @@ extension NodeInstance {
                     for: .applyChange(record.chat, version: record.version), at: moment)
             case .remove(let chat, let version, let seq):
                 let change = BackupSource.HeldChange(chat: chat, version: version, seq: seq)
+                // While a backup captures the groups, it delays the removal, so that the captured
+                // outbox has every change that a captured message group lacks.
                 if !backup.holds(change) { removeFromOutbox(change, at: moment) }
             case .read(let chat):
                 let change = replicas.nextChange(of: chat, in: group)
@@ -84,11 +86,13 @@ extension NodeInstance {
             for: .removeRecord(chat, version: version), at: moment)
     }
 
+    /// Stops sending the group's outbox and cross-partition commands, because this node no longer
+    /// leads it.
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
         crossPartitionDispatcher.stop(group)
-        // Check the hooks again next time: a recovery may replace the group's state before this
-        // node leads it again.
+        // When this node leads the group again, it must check anew that the group stores a position
+        // for each hook: a recovery may have replaced the group's state by then.
         hooks.preparedGroups[group] = nil
     }
 }

@@ -13,7 +13,15 @@ import Raft
 import Replication
 import Settings
 
-/// What the connections to peers report, and the messages that peers send.
+/// Handles what the connections to peers report, and the messages that peers send.
+///
+/// Two connections join each pair of nodes: `consensus` for Raft's messages, and `bulk` for
+/// requests, deliveries and snapshots. A frame carries several messages, called *sections*.
+///
+/// `rollback` detects that a node's disk was replaced by an older copy. For that, the nodes
+/// remember how far each other's logs have reached. `roster` keeps the node list. `reconciler`
+/// brings each group's voters and leader in line with the tables, and `facts(of:)` is its view of a
+/// group.
 extension NodeInstance {
     mutating func carryOutPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(peers.takeDirectives())
@@ -42,9 +50,11 @@ extension NodeInstance {
         case .lost(let node, .consensus):
             followDelays(at: moment.monotonic, isCorrection: true)
             driveAll(.peerUnreachable(node), at: moment)
+        // No process listens at the peer's address.
         case .refused(let node):
             rollback.peerIsSilent(node)
             driveAll(.peerRefused(node), at: moment)
+        // The peer has restarted. As above, the process that this node knew is gone.
         case .replaced(let node):
             peers.peerRestarted()
             driveAll(.peerRefused(node), at: moment)
@@ -75,12 +85,16 @@ extension NodeInstance {
         driveAll(.bulkLinkLost(node), at: moment)
     }
 
+    /// Gives the event to all replicas of this node.
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {
         for group in replicas.groups { drive(group, event, at: moment) }
     }
 
     /// Passes the measured delays to the components whose time-outs must allow for them.
+    ///
+    /// - Parameter isCorrection: this is an extra update between the regular ones of each second.
     mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
+        // In a large cluster, only the delays of the voters of this node's groups matter.
         if peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum {
             let groups = replicas.groups + [GroupNumbers.coordination]
             peers.setPartners(Set(groups.flatMap { router.voters(of: $0) }))
@@ -92,6 +106,7 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
+        // A deferral is how long work that is not urgent may wait, to be sent with other work.
         let (deferral, queryDeferral) = (peers.deferral, peers.queryDeferral)
         (chatRequests.queryDeferral, hooks.queryDeferral) = (queryDeferral, queryDeferral)
         chatRequests.markDeferral = deferral
@@ -117,8 +132,10 @@ extension NodeInstance {
 
     private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
         let request = try RoutedRequest(group: section.group, decoding: section.body)
-        // Only membership groups decide. A request must not have the number of a coordination
-        // proposal, or the result would go to `CoordinationServer` instead of the sender.
+        // Only membership groups take decisions, which are commands that are answered once a
+        // message group has applied their change. A request must not have the number of a
+        // coordination proposal, or the result would go to `CoordinationServer` instead of the
+        // sender.
         guard request.kind != .decision || GroupNumbers.storesAccounts(request.group),
             !CoordinationServer.isProposal(request.request)
         else {
@@ -128,6 +145,11 @@ extension NodeInstance {
         return request
     }
 
+    /// Passes a section to its component. Throws if the section does not decode.
+    ///
+    /// `Gathering.group` is no real group: it marks questions to a node itself. With `claim`, the
+    /// node that should lead a group asks the leader to hand over. With `offer`, a leader that
+    /// should not lead asks for such a claim.
     private mutating func handleChecked(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -209,7 +231,7 @@ extension NodeInstance {
         rollback.follow(id, at: moment.monotonic)
         guard id.nonce != nil else { return }
         observations.append(.identified(id))
-        // The cluster exists, so the voters in this node's file must not found it again.
+        // The cluster exists, so the voters of the configuration file must not found it again.
         replicas.handle(
             .bootstrapAllowed(by: []), in: GroupNumbers.coordination, at: moment.monotonic)
     }
@@ -219,6 +241,8 @@ extension NodeInstance {
         roster.call { [isCurrent] in $0.learn(tables.roster, isCurrent: isCurrent) }
     }
 
+    /// Lets `RosterKeeper` begin a *call*, which is a short connection through which a node asks to
+    /// join the cluster or looks for a peer.
     mutating func callIfNeeded(at now: Instant) {
         guard roster.read({ $0.isDue(at: now) }), stopping == nil else { return }
         roster.call {
@@ -234,6 +258,7 @@ extension NodeInstance {
                 registration.clusterFounded = tables.began
                 let question = registration.encoded()
                 directives.append(peers.call(target, asking: question, at: moment.monotonic))
+            // The node list has changed.
             case .follow:
                 directives.append(.locatePeers(roster.read { $0.peerAddresses }))
                 peers.setNodes(roster.read { $0.nodes }, at: moment.monotonic)
@@ -244,6 +269,8 @@ extension NodeInstance {
                 gateway.call { gateway, _ in gateway.urls = urls }
             case .adopt(let id): peers.adopt(id, at: moment)
             case .awaitRoster: rollback.awaitRoster()
+            // This node has founded a new cluster, although `caller` knows it as a node of an older
+            // one. It must stop taking part in the new one.
             case .standAside(let nonce, let caller):
                 rollback.standAside(nonce: nonce, caller: caller)
             case .refuse(let refusal): directives.append(.refuse(refusal))

@@ -18,6 +18,9 @@ import Settings
 /// Passes events to this node's replicas, and carries out their directives.
 extension NodeInstance {
     /// Hands an event to a replica. `dispatch` carries out what the replica wants.
+    ///
+    /// A starting node must not vote or answer until it is ready: its log is synced, and it has
+    /// checked that its disk was not rolled back. So most events are dropped until then.
     mutating func drive(_ group: ReplicaGroupID, _ event: ReplicaEvent, at moment: Moment) {
         var isAllowed = isReady || event.isAllowedBeforeReady
         if isPlanted(.takesPartBeforeReady) { isAllowed = true }
@@ -27,7 +30,7 @@ extension NodeInstance {
     }
 
     /// Changes the configuration of a group that this node leads. Every change comes through here,
-    /// whether the controller, an operator or `reconfig` has ordered it.
+    /// whether the controller, an operator or ZooKeeper's `reconfig` has ordered it.
     mutating func change(
         _ group: ReplicaGroupID, _ change: ConfigurationChange, at moment: Moment
     ) -> ConfigurationChangeOutcome {
@@ -54,6 +57,7 @@ extension NodeInstance {
         return outcome
     }
 
+    /// Tells the router which leader this node's replica follows now.
     private mutating func recordLeader(of group: ReplicaGroupID) {
         router.replicaFollows(replicas.leader(of: group), in: group)
     }
@@ -62,6 +66,7 @@ extension NodeInstance {
 
     mutating func carryOutReplicas(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(replicas.takeDirectives())
+        // Each batch is the stretch of `taken` that one replica has added.
         let batches = replicas.takeBatches()
         var start = 0
         for batch in batches {
@@ -109,7 +114,7 @@ extension NodeInstance {
         case .reply(let requester, let result):
             reply(result, to: requester, of: group, at: moment)
         case .read(let reading, let requester):
-            guard !work.isCrowded else {
+            guard !work.isFull else {
                 return reply(.overloaded, to: requester, of: group, at: moment)
             }
             read(reading, of: group, for: .reading(group, reading, for: requester), at: moment)
@@ -166,6 +171,8 @@ extension NodeInstance {
         router.leaderChanged(of: group, to: nil, at: moment.monotonic)
     }
 
+    /// Sends a message to another replica of the group, over the connection for requests and
+    /// snapshots.
     mutating func sendBulk(
         _ kind: PeerSection.Kind, _ content: some ByteCodable, of group: ReplicaGroupID,
         to member: RaftMember
@@ -181,6 +188,8 @@ extension NodeInstance {
     ) {
         switch observation {
         case .becameLeader:
+            // The election priority may have been lowered, so that the preferred leader wins the
+            // first election. Here and below, it is reset when the group has a leader.
             replicas.setPriority(.max, in: group)
             followLeader(plan.node, of: group, at: moment.monotonic)
             announceLeadership(of: group, to: peers.nodes)
@@ -220,6 +229,8 @@ extension NodeInstance {
         }
     }
 
+    /// Passes the effects of the entries that the replica has applied to the components that need
+    /// them.
     private mutating func takeEffects(of group: ReplicaGroupID, at moment: Moment) {
         if group == GroupNumbers.coordination { return followCoordination(at: moment) }
         delivery.replicaWorked(in: group)
@@ -227,6 +238,7 @@ extension NodeInstance {
         replicas.takeMessageEffects(of: group, into: &buffers.changes)
         if !buffers.changes.isEmpty {
             hooks.record(buffers.changes, in: group, at: moment.monotonic)
+            // Tell the membership groups of chat requests that users accepted by using the chat.
             let acceptances = replicas.acceptances(in: buffers.changes, of: group)
             delivery.applied(taking: &buffers.changes, in: group)
             for command in acceptances {
@@ -254,8 +266,10 @@ extension NodeInstance {
         crossPartitionDispatcher.follow(group, in: replicas, tables.accounts)
     }
 
-    /// Sends a replica's result to the node that asked. The outbox may hold back the result of a
-    /// decision, and `RevocationGuard` the answer to `awaitRevocations`.
+    /// Sends a replica's result to the node that asked. Two results may have to wait. The outbox
+    /// holds back that of a change of members until the chat's message group has applied the
+    /// change. `RevocationGuard` holds back the answer to `awaitRevocations` until all nodes know
+    /// the revocations.
     mutating func reply(
         _ result: RequestResult, to requester: Requester, of group: ReplicaGroupID,
         at moment: Moment

@@ -26,15 +26,17 @@ extension NodeInstance {
         var node = NodeInstance(disk, random: SeededRandom(seed: seed), at: moment)
         disk.images.restore(recovery.plans(and: node.plan), by: plan.restoreAll)
         try node.restoreReplicas(recovery, disk.images, seed: seed, at: moment)
+        // Refuse to start if the history files belong to another history, or contradict each other.
         try node.history.checkRuns(among: names, of: node.replicas)
 
         directives += disk.directives
         node.carryOutRoster(at: moment, into: &directives)
+        // Leftovers are unfinished files and unused snapshots from a crash. Left files are logs and
+        // snapshots that the node has abandoned after damage or a rollback of its disk.
         node.storage.started(
             leftovers: SnapshotFile.leftovers(among: names, groups: recovery.groups),
             leftFiles: names.filter(LeftFiles.contains))
-        // This deliberate bug for the fault tests removes files too early, before the event loop
-        // starts.
+        // This planted fault removes files too early, before the event loop starts.
         if isPlanted(.leftoversRemovedTooEarly) {
             node.carryOutStorage(at: moment, into: &directives)
         }
@@ -47,6 +49,8 @@ extension NodeInstance {
         gateway.call { gateway, _ in gateway.serve(pages) }
     }
 
+    /// Makes the components. Each gets its own numbered stream of random numbers, so that a change
+    /// in one does not change the numbers of the others.
     private init(_ disk: RecoveredDisk, random: SeededRandom, at moment: Moment) {
         let (plan, log, now) = (disk.plan, disk.recovery.log, moment.monotonic)
         let roster = disk.roster(at: now)

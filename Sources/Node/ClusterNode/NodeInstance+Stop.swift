@@ -4,8 +4,8 @@ import NodeReplicas
 import Replication
 import Settings
 
-/// A graceful stop: the node transfers its leaderships, asks its clients to leave, keeps snapshots,
-/// closes its session and records that everything is durable.
+/// A graceful stop: the node transfers its leaderships, asks its clients to leave, saves snapshots,
+/// closes its ZooKeeper session and records that everything is durable.
 extension NodeInstance {
     mutating func beginStop(at moment: Moment, into directives: inout [NodeDirective]) {
         guard stopping == nil else { return }
@@ -13,6 +13,7 @@ extension NodeInstance {
         let now = moment.monotonic
         let hasClients = gateway.read { $0.counters.connections } > 0
         let drainTimeout = hasClients ? plan.settings.drainTimeout : .zero
+        // Try to transfer every leadership, and wait only if some transfer has begun.
         let waits = ledGroups.count { transferToAnyVoter($0, at: moment) } > 0
         // A leadership transfer succeeds or fails within this time.
         let transferTimeout = plan.settings.replica.raft.electionTimeoutMinimum * 2
@@ -26,16 +27,21 @@ extension NodeInstance {
         carryOutSession(coordination?.drainSession(at: now), at: moment)
     }
 
+    /// When the present wait ends. The node first waits for its clients and its leadership
+    /// transfers. Once `leaveDeadline` is set, it waits for its ZooKeeper session to close, and for
+    /// snapshots.
     @inline(never) var nextStopDeadline: Instant? {
         guard let stopping, !stopping.isDone else { return nil }
         if let leaves = stopping.leaveDeadline {
             return replicas.areKeepingSnapshots ? max(leaves, stopping.snapshotDeadline) : leaves
         }
+        // Wait for transfers only while this node leads a group that has another voter.
         return LeaderBalancer.hasSuccessor(in: replicas)
             ? max(stopping.deadline, stopping.transferDeadline) : stopping.deadline
     }
 
-    /// Has the replicas save snapshots, so that the next start has little of the log to replay.
+    /// Has the replicas save snapshots, so that the next start has little of the log to replay. It
+    /// does not if the disk is short of space.
     private mutating func keepSnapshotsBeforeStop(at moment: Moment) {
         guard isReady, storage.level == .ample else { return }
         for group in replicas.groups { drive(group, .stopBegan, at: moment) }

@@ -15,13 +15,13 @@ public import ZooKeeperWire
 /// What happened on a node, for operators. Only the shell prints.
 public enum Observation: Hashable, Sendable {
     case started(NodeID, Incarnation, ClusterID)
-    /// The node has learnt more of its cluster's id.
+    /// The node has learnt a part of the cluster id that it lacked, such as the nonce.
     case identified(ClusterID)
     /// A write that a crash had interrupted was cut from the end of the log.
     case tornTailCut(FileName, offset: Int)
     /// The system refused to read a file, or a part of it.
     case unreadable(FileName, ReadFailure)
-    /// What the disk held of a group at the start.
+    /// What the disk held of a group when the node started.
     case recovered(ReplicaGroupID, term: Term, snapshot: LogIndex?, last: LogIndex)
     case raft(ReplicaGroupID, RaftObservation)
     case peering(PeeringObservation)
@@ -35,6 +35,7 @@ public enum Observation: Hashable, Sendable {
     case recoveryIgnored(ReplicaGroupID, Term)
     /// An order to recover the group is not carried out, because the group has its majority.
     case recoveryRefused(ReplicaGroupID, leader: NodeID)
+    /// A snapshot has been saved to the disk.
     case snapshotKept(ReplicaGroupID, LogIndex, bytes: Int)
     /// The disk has no space for a snapshot. It is made when there is.
     case snapshotPostponed(ReplicaGroupID, bytes: Int)
@@ -44,7 +45,7 @@ public enum Observation: Hashable, Sendable {
     case spaceChanged(SpaceLevel, freeBytes: Int, scarceInodes: Int? = nil)
     case disk(DiskObservation)
     case snapshotRefused(ReplicaGroupID, from: NodeID, DecodeFailure)
-    /// A peer's section that does not decode; it was dropped.
+    /// A peer's message does not decode, and was dropped.
     case nonsense(from: NodeID, what: String)
     /// An answer of the group's leader does not decode, so the request has failed.
     case answerUndecodable(ReplicaGroupID, DecodeFailure)
@@ -63,14 +64,17 @@ public enum Observation: Hashable, Sendable {
     /// Bytes on the disk are not what was written. Replicas that may have forgotten something got
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
-    /// Peers remember more of this node's log than its disk has, so the node sets the log aside.
+    /// The disk was rolled back to an older copy: peers remember more of this node's log than the
+    /// disk has, whose last synced batch of records has the number `frame`. So the node keeps the
+    /// old files unused, and starts again with new replicas.
     case rolledBack(frame: UInt64, RollbackVerdict)
-    /// The disk was rolled back, but groups may need the log, so the node keeps it and takes no
-    /// part.
+    /// The disk was rolled back, but some groups may have no majority without this log. So the node
+    /// keeps the log, and takes no part in its groups for now.
     case logHeldBack(RollbackVerdict)
     /// The node uses a rolled-back log, as an operator has ordered.
     case logKept
-    /// A peer has taken part with a rolled-back disk.
+    /// A peer has voted or stored entries with a rolled-back disk. `standsAside` says that this
+    /// node therefore takes no part in its groups.
     case peerRolledBack(NodeID, remembered: LogMark, standsAside: Bool)
     case coordination(CoordinationServiceObservation)
     case gateway(GatewayObservation)
@@ -81,15 +85,17 @@ public enum Observation: Hashable, Sendable {
     case controllerChanges(ControllerChange.Reason)
     /// A table that cannot be decoded; its last good version stays in force.
     case tableUndecodable(ZnodePath, DecodeFailure)
+    /// The node has adopted a new ring, in which it has this many arcs.
     case ringFollowed(RingEpoch, arcsHere: Int)
     /// The cluster writes this format from now on.
     case formatFollowed(ClusterFormat)
     /// The cluster writes a format that this program does not read, so the node rejects clients.
     case formatUnknown(ClusterFormat, supported: ClosedRange<ClusterFormat>)
-    /// The cluster writes a format that this program does not serve, and cannot upgrade yet.
+    /// The cluster's format is too old for this program to serve clients, and something prevents
+    /// the automatic upgrade.
     case upgradeAwaited(ClusterFormat, advice: String)
-    /// The configuration file has another value for a limit than the cluster. The cluster's value
-    /// counts.
+    /// The configuration file has another value for a limit than the cluster. The cluster's value,
+    /// which comes last here, counts.
     case limitIgnored(String, file: Int64, Int64)
     /// The group's log time was this far ahead of its voters' clocks, and has been set back.
     case logTimeCorrected(ReplicaGroupID, milliseconds: Int64)
@@ -181,7 +187,8 @@ extension Observation: Loggable {
         case .recoveryIgnored(let group, let term):
             .warn(
                 "replication.ignored_recovery",
-                "not recovered: the replica is at term \(term.digits), the option names another",
+                "not recovered: the replica is at term \(term.digits), but"
+                    + " --recover-coordination names another term",
                 .term(term)
             ).of(group)
         case .recoveryRefused(let group, let leader):

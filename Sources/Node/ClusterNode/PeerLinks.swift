@@ -8,8 +8,10 @@ import Replication
 /// This node's connections to its peers, the messages that wait for the next frame, and the
 /// peers' clocks.
 ///
-/// Messages are the sections of a frame. An iteration of the event loop sends at most one frame to
-/// each peer and channel, unless the frame would grow too large.
+/// Each peer has two connections, called channels: `consensus` for Raft's messages, and `bulk` for
+/// requests, deliveries and snapshots. Messages travel as the *sections* of a frame. An iteration
+/// of the event loop sends at most one frame to each peer and channel, unless the frame would grow
+/// too large.
 package struct PeerLinks: Sendable {
     private let own: NodeID
     /// All nodes of the cluster.
@@ -34,9 +36,10 @@ package struct PeerLinks: Sendable {
             frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.linkDeferral(among: nodes))
     }
 
-    /// How long a deferrable message may wait for the next frame: 0.75 ms times the number of
-    /// nodes. So such messages cause at most 1,333 frames a second with up to 200 nodes. The upper
-    /// limit is half of the time for which a subscriber waits for a leader's answer.
+    /// How long a deferrable message, such as a typing indicator, may wait to share the next frame:
+    /// 0.75 ms times the number of nodes. So such messages cause at most 1,333 frames a second with
+    /// up to 200 nodes. The wait stops growing there, at 150 ms, because a node that subscribes to
+    /// a group's entries waits only 300 ms for the leader's answer.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
@@ -64,8 +67,9 @@ package struct PeerLinks: Sendable {
         instance.isOpen(node, channel)
     }
 
-    /// How long the node has sent nothing; nil if it is connected and lively. The connections to a
-    /// process that hangs stay open, but a node sends something every second.
+    /// How long the peer has been silent: zero if it is not connected, and nil if it is connected
+    /// and has sent something recently. The connections to a process that hangs stay open, but a
+    /// healthy node sends something every second.
     func silence(of node: NodeID, at now: Instant) -> Duration? {
         guard isOpen(node, .consensus), isOpen(node, .bulk) else { return .zero }
         let silence = now - (clocks.read { $0.lastReceived(from: node) } ?? now)
@@ -80,8 +84,8 @@ package struct PeerLinks: Sendable {
 
     var clusterID: ClusterID { instance.clusterID }
 
-    /// Takes the parts of the cluster id that this node lacks. `identified` follows if there were
-    /// any.
+    /// Takes those halves of the cluster id (the nonce, and the hash of a restored backup) that
+    /// this node does not know yet. The directive `identified` follows if it has learned one.
     mutating func adopt(_ id: ClusterID, at moment: Moment) {
         instance.adopt(id, at: moment, into: &directives.waiting)
     }
@@ -94,11 +98,15 @@ package struct PeerLinks: Sendable {
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
 
+    /// In a large cluster, names the peers whose delays matter to this node: the voters of its
+    /// groups and of the coordination group.
     mutating func setPartners(_ nodes: Set<NodeID>) { instance.partners = nodes }
 
     // MARK: Calls, with which a node asks to join or finds a peer
 
-    /// Returns the dial with which the call begins.
+    /// Begins a call: a connection of its own for one question and its answer. Returns the
+    /// directive that opens the connection. A seed is an address at which this node looks for the
+    /// cluster.
     mutating func call(
         _ target: RosterKeeper.Target, asking question: Bytes, at now: Instant
     ) -> NodeDirective {
@@ -128,7 +136,8 @@ package struct PeerLinks: Sendable {
         instance.confirm(node, at: moment, into: &directives.waiting)
     }
 
-    /// A peer says which processes it is connected to.
+    /// Takes a peer's word on which process of each node is running. Other processes of those nodes
+    /// are refused.
     mutating func trust(
         _ running: SortedMap<NodeID, Incarnation>, at moment: Moment
     ) {
@@ -137,6 +146,7 @@ package struct PeerLinks: Sendable {
 
     // MARK: Events
 
+    /// The bytes that wait to be sent on each peer's bulk connection.
     @inline(never) var bulkBacklogs: SortedMap<NodeID, Int> { instance.bulkBacklogs }
 
     package mutating func handle(_ event: NodeEvent, at moment: Moment) {
@@ -200,8 +210,8 @@ package struct PeerLinks: Sendable {
 
     mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
         let body = arena.make { result.encode(for: requester.request, into: &$0) }
-        // A refusal is never deferred: after one, the peer sends nothing to the group until it has
-        // all its answers.
+        // A refusal is never deferred. After it, the peer's router sends the group nothing until
+        // all its requests are answered, so that its retries keep their order.
         let isDeferrable = if case .done = result { requester.isDeferrable } else { false }
         sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: isDeferrable)
     }
@@ -221,7 +231,8 @@ package struct PeerLinks: Sendable {
 
     /// Sends the frames that are due.
     ///
-    /// - Parameter durableFrame: how far the log is durable.
+    /// - Parameter durableFrame: how far this node's write-ahead log is durable. Each frame tells
+    ///   the peer, so that it can notice a later rollback of this disk.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
         outgoing.flush(through: &instance, at: moment, into: &directives.waiting)
@@ -233,7 +244,11 @@ package struct PeerLinks: Sendable {
 
     var delays: DelayWatch { watch.value }
 
-    /// Brings `delays` up to date, with the time that this node's syncs take.
+    /// Brings `delays` up to date.
+    ///
+    /// - Parameters:
+    ///   - sync: how long a sync of this node's write-ahead log takes.
+    ///   - isCorrection: this is an extra update, which replaces the last regular one.
     mutating func updateDelays(sync: Duration, isCorrection: Bool) {
         instance.updateDelays(sync: sync)
         var measured = SortedMap<NodeID, NodeDelays?>()
@@ -242,24 +257,26 @@ package struct PeerLinks: Sendable {
         watch.value.update(DelayTable(own: own, nodes: measured), isCorrection: isCorrection)
     }
 
-    /// The round trip to each peer that has been measured, however short.
+    /// The round trip to each peer that has been measured. Unlike `delays`, it includes very short
+    /// ones.
     var roundTrips: [(node: NodeID, time: Duration)] {
         instance.responsivePeers.compactMap { peer in peer.roundTrip.map { (peer.node, $0) } }
     }
 
     // MARK: Clocks
 
-    /// Records the wall time in a peer's frame. Returns whether the agreed time may have jumped.
+    /// Records the wall time in a peer's frame. Returns whether the agreed time, which is the
+    /// median of the nodes' clocks, may have jumped.
     mutating func reported(_ wall: WallTime, by node: NodeID, at moment: Moment) -> Bool {
         clocks.value.received(wall, from: node, at: moment)
     }
 
-    /// See `PeerClocks.follow`.
+    /// Recomputes the time on which the nodes' clocks agree: see `PeerClocks.follow`.
     mutating func followClocks(logTime: WallTime?, at moment: Moment) {
         clocks.value.follow(nodes, own: own, logTime: logTime, at: moment)
     }
 
-    /// See `PeerClocks.wasOwnClockSet`.
+    /// Whether this node's wall clock has jumped: see `PeerClocks.wasOwnClockSet`.
     func wasOwnClockSet(at moment: Moment) -> Bool {
         clocks.read { $0.wasOwnClockSet(at: moment) }
     }
@@ -278,7 +295,8 @@ package struct PeerLinks: Sendable {
         return GroupClock(time: times.stamp, majority: times.majority)
     }
 
-    /// The time up to which a purge may destroy: the clocks of most nodes have reached it.
+    /// The time up to which a purge may destroy expired messages: the clocks of most nodes have
+    /// reached it.
     func reachedTime(at moment: Moment) -> WallTime? {
         clocks.read { $0.reachedTime(of: nodes, own: own, at: moment) }
     }
@@ -293,7 +311,8 @@ package struct PeerLinks: Sendable {
         clocks.read { $0.isOff(from: nodes, own: own, at: moment) }
     }
 
-    /// How many milliseconds this node's clock is ahead, if operators should know it now.
+    /// How many milliseconds this node's clock is ahead of the median of all clocks. Nil unless it
+    /// is far off, and that was not reported within the last minute.
     mutating func clockDeviation(at moment: Moment) -> Int64? {
         clocks.value.deviation(from: nodes, own: own, at: moment)
     }

@@ -3,7 +3,7 @@ import Settings
 
 /// Turns the bytes of a file into a configuration, or into a list of all its errors.
 ///
-/// Accesses no file: it only joins the paths in the configuration.
+/// It accesses no file. It only makes the paths in the configuration absolute.
 struct ConfigurationReader {
     private let file: String
     private let paths: PathResolver
@@ -72,6 +72,7 @@ struct ConfigurationReader {
         return configuration
     }
 
+    /// Reads `seeds`: the peer addresses of running nodes, through which a new node joins.
     private mutating func seeds() -> [PeerEndpoint] {
         guard let list = root.listIfAny("seeds") else { return [] }
         if !(1...NodeListReader.nodesMaximum).contains(list.elements.count) {
@@ -80,7 +81,8 @@ struct ConfigurationReader {
         }
         if let shards = root.member("shards") {
             root.report(
-                shards.line, "a file with \"seeds\" has no \"shards\": the cluster has its groups")
+                shards.line,
+                "a file with \"seeds\" must not have \"shards\": the message groups exist already")
         }
         return list.elements.compactMap { element in
             if case .text(let text) = element.content, let seed = PeerEndpoint(text) { return seed }
@@ -116,6 +118,8 @@ struct ConfigurationReader {
         }
     }
 
+    /// Reads `attachmentTypesAllowed`. A type has up to 127 printable ASCII characters, and may
+    /// have `*` only at its end.
     private static func mediaTypes(_ section: inout ObjectReader) -> [String] {
         guard let list = section.listIfAny("attachmentTypesAllowed") else { return [] }
         return list.elements.compactMap { element in
@@ -132,6 +136,7 @@ struct ConfigurationReader {
         }
     }
 
+    /// Reads which of ZooKeeper's four-letter words, such as `ruok`, the node answers.
     private static func readWords(
         _ section: inout ObjectReader, into settings: inout CoordinationServiceSettings
     ) {
@@ -173,6 +178,7 @@ struct ConfigurationReader {
             settings.node.issuers = IssuerListReader.read(from: &section, paths: paths)
         }
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
+        // Some defaults depend on other keys that the file sets.
         SettingRelations.adapt(name, given: given, in: &settings)
         for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }
         section.finish()

@@ -1,6 +1,7 @@
 import Settings
 
-/// Reads the list of hooks.
+/// Reads the list `hooks`. A hook is an HTTP endpoint of the operator, to which the nodes post
+/// events.
 enum HookListReader {
     static func read(from root: inout ObjectReader) -> [HookSettings] {
         guard let list = root.listIfAny("hooks") else { return [] }
@@ -25,8 +26,8 @@ enum HookListReader {
                 reader.report(element.line, "two hooks have the name \"\(name)\"")
             }
             let check = events == [HookSettings.check] ? check(&reader) : nil
-            // A hook that checks messages does not read `badges`, so `finish` reports that key as
-            // unknown.
+            // `badges` says whether notifications have the user's unread total. It is not read for
+            // a hook that checks messages, so `finish` reports it there as an unknown key.
             let hasBadges = check != nil || reader.flagIfAny("badges") ?? true
             if check != nil, hooks.contains(where: { $0.check != nil }) {
                 reader.report(element.line, "only one of \"hooks\" may have the event \"check\"")
@@ -43,6 +44,7 @@ enum HookListReader {
         return hooks
     }
 
+    /// Reads the keys of a hook with the event `check`, which is the app's check of messages.
     private static func check(_ reader: inout ObjectReader) -> CheckSettings {
         var settings = CheckSettings()
         let range = 1...CheckSettings.timeoutMillisecondsMaximum
@@ -80,8 +82,9 @@ enum HookListReader {
                 "\"events\" in \"hooks\" must list some of \(HookSettings.kinds), or only \"check\""
             )
         }
-        // `added` needs `notify`: if a message follows at once when a user is added to a chat, the
-        // user is notified of that message instead of the addition.
+        // `added` notifies users who were added to a chat, and `notify` those who got a message. If
+        // a message arrives just after a user was added, the user is notified only of the message.
+        // So a hook with `added` alone would miss that user.
         if events.contains(HookSettings.added), !events.contains(HookSettings.notify) {
             reader.report(
                 list.line, "\"events\" in \"hooks\" must list \"notify\" beside \"added\"")

@@ -2,12 +2,14 @@ import Base
 
 /// The configuration file of a node that joins a running cluster.
 ///
-/// The cluster refuses a node with other hooks or keys, so the file is a copy of a running node's
-/// file, with other `nodes`, and with `seeds` in place of `shards`. Comments are lost.
+/// The cluster refuses a node whose hooks or keys differ from its own, so the file is a copy of a
+/// running node's file. Its `nodes` has only the new node. It gets `seeds`: the addresses of
+/// running nodes through which to join. It loses `shards`, the number of message groups, because
+/// the cluster has its groups already. Comments are lost.
 public struct JoiningFile: Sendable {
     private static let columnsMaximum = 100
 
-    /// Nil if there is no file to begin with.
+    /// The top-level keys of the copied file; nil if there is no file to copy.
     private let members: [LocatedMember]?
 
     /// - Parameter path: a valid configuration file to copy. Without one, the text has only `nodes`
@@ -28,7 +30,8 @@ public struct JoiningFile: Sendable {
         return try ConfigurationReader.root(of: bytes, file: path).members
     }
 
-    /// Throws if a file could not name this node, as for a mistyped host or a port used twice.
+    /// Throws if this node's entry would make a configuration file invalid, as with a mistyped host
+    /// or a port used twice.
     public static func check(_ node: NodeConfiguration) throws(ConfigurationFailure) {
         let text = """
             { cluster: "new", stateDirectory: ".", seeds: ["seed:1"], nodes: [\(entry(of: node))] }
@@ -40,7 +43,7 @@ public struct JoiningFile: Sendable {
     ///   of a cluster.
     public func text(for node: NodeConfiguration, seeds: [String]) -> String {
         var kept = (members ?? []).filter { $0.key != "nodes" }
-        let entry = filedEntry(of: node).map { Self.lines($0, after: "", depth: 2) }
+        let entry = entryInFile(of: node).map { Self.lines($0, after: "", depth: 2) }
         var lines = ["  nodes: ["] + (entry ?? ["    \(Self.entry(of: node)),"]) + ["  ],"]
         if !seeds.isEmpty, !kept.contains(where: { $0.key == "seeds" }) {
             kept.removeAll { $0.key == "shards" }
@@ -54,7 +57,7 @@ public struct JoiningFile: Sendable {
 
     /// The node's entry, if the file already has one. It is kept with all its keys, such as the
     /// data directory.
-    private func filedEntry(of node: NodeConfiguration) -> LocatedValue? {
+    private func entryInFile(of node: NodeConfiguration) -> LocatedValue? {
         guard case .list(let entries)? = members?.first(where: { $0.key == "nodes" })?.value.content
         else { return nil }
         return entries.first { entry in

@@ -2,7 +2,7 @@ import ChatTypes
 import Settings
 import SystemIO
 
-/// Reads the section `proxy`.
+/// Reads the section `proxy`, which names the HTTP proxy for a node's outgoing requests.
 enum ProxyReader {
     private static let userBytesMaximum = 255
     private static let directMaximum = 256
@@ -47,6 +47,7 @@ enum ProxyReader {
         return user
     }
 
+    /// Reads the hosts and domain suffixes that are reached without the proxy.
     private static func direct(_ section: inout ObjectReader) -> [String] {
         guard let list = section.listIfAny("direct") else { return [] }
         if list.elements.count > directMaximum {
@@ -54,8 +55,8 @@ enum ProxyReader {
                 list.line, "\"direct\" in \"proxy\" may have up to \(directMaximum) elements")
         }
         return list.elements.compactMap { element in
-            // A domain suffix such as `.svc` is valid if it completes a host name. The end of an IP
-            // address does not.
+            // A domain suffix such as `.svc` is valid if it completes a host name. A suffix of an
+            // IP address, such as `.0.7`, completes none.
             if case .text(let text) = element.content,
                 HostName.isValid(text.hasPrefix(".") ? "host" + text : text), text != "."
             {

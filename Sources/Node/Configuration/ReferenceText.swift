@@ -1,8 +1,8 @@
 import Base
 import Settings
 
-/// The reference of all keys. It is written from the table that also reads files, so it is always
-/// up to date.
+/// A commented configuration file with all keys. Its numeric settings come from `SettingTable`, by
+/// which files are also read, so they are always up to date.
 public enum ReferenceText {
     /// The text of `cluster-configs/reference.json5`.
     public static func text() -> String {
@@ -10,9 +10,9 @@ public enum ReferenceText {
         for section in SettingTable.sections {
             lines.append("")
             lines.append("  \(section): {")
-            if section == "gateway" { lines += origins }
-            if section == "accounts" { lines += apps }
-            if section == "coordination" { lines += words }
+            if section == "gateway" { lines += gatewayKeys }
+            if section == "accounts" { lines += accountsKeys }
+            if section == "coordination" { lines += coordinationKeys }
             for key in SettingTable.keys(of: section) { lines += keyLines(key) }
             lines.append("  },")
         }
@@ -25,9 +25,9 @@ public enum ReferenceText {
         return [
             "",
             "  // The push services to which the nodes send notifications. A service is on only if",
-            "  // its section is here. Hooks get the tokens of all others. For tests, each section",
-            "  // takes a \"url\" that replaces the scheme, host and port of the service.",
-            "  // With \"badges: false\" in a section, its notifications have no total.",
+            "  // its section is here. Hooks get the push tokens for other services. For tests,",
+            "  // each section takes a \"url\" that replaces the service's scheme, host and port.",
+            "  // With \"badges: false\" in a section, its notifications have no unread total.",
             "  push: {",
             "    // Whether notifications carry the text of their message. Default: true.",
             "    texts: true,",
@@ -58,7 +58,8 @@ public enum ReferenceText {
         "  },",
     ]
 
-    private static let origins = [
+    /// The keys of the section `gateway` that are not numbers.
+    private static let gatewayKeys = [
         "    // Sites whose pages may use the API. With an empty list those of every site may send",
         "    // requests, but browsers do not show them the answers. Default: [].",
         "    originsAllowed: [],",
@@ -70,7 +71,8 @@ public enum ReferenceText {
         "    attachmentsMayFillDisks: false,",
     ]
 
-    private static let apps = [
+    /// The keys of the section `accounts` that are not numbers.
+    private static let accountsKeys = [
         "    // Whether anybody may register. If not, accounts come from assertions, server keys",
         "    // and imports. Default: true.",
         "    openRegistration: true,",
@@ -93,7 +95,8 @@ public enum ReferenceText {
         "    issuers: [],",
     ]
 
-    private static var words: [String] {
+    /// The key of the section `coordination` that is not a number.
+    private static var coordinationKeys: [String] {
         let allowed = (CoordinationServiceSettings().wordsAllowed ?? ["*"]).sorted()
         let list = wrapped(allowed.map { "\"\($0)\"," }.joined(separator: " "))
         return [
@@ -210,7 +213,7 @@ public enum ReferenceText {
           // One hook may check each message before it is published. It needs libcurl:
           //   { name: "gate", url: "https://app.example/check", events: ["check"],
           //     timeoutMilliseconds: 1500,  // 1 to 5000; default: 1500
-          //     onFailure: "wait" }  // senders repeat; "accept" publishes; default: "wait"
+          //     onFailure: "wait" }  // senders retry; "accept" stores unchecked; default: "wait"
           hooks: [],
 
           // With this section nodes send reset codes, confirmations and notices by mail.
@@ -226,7 +229,7 @@ public enum ReferenceText {
           // proxy: {
           //   url: "http://proxy.example.org:3128",
           //   user: "chat",  // its password is the secret "proxy"; default: no log-in
-          //   // Hosts and endings that are reached without it, as loopback always is. Default: [].
+          //   // Hosts and domain suffixes that bypass it, as loopback always does. Default: [].
           //   direct: ["hooks.internal", ".svc"],
           // },
         """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

@@ -5,10 +5,11 @@ import Settings
 struct SecretsReading {
     private static let lineBytesMaximum = 1_024
 
-    /// Complete only if there is no failure.
+    /// The secrets that were read. They are complete only if `failures` is empty.
     private(set) var secrets = NodeSecrets(cluster: Bytes(), tokens: Bytes(), admin: Bytes())
     private(set) var mailPassword: String?
     private(set) var proxyPassword: String?
+    /// The key for the sandbox of APNs, which serves development builds of apps.
     private(set) var sandboxKey: Bytes?
     private(set) var failures: [SecretsFailure] = []
     private(set) var warnings: [String] = []
@@ -63,7 +64,8 @@ struct SecretsReading {
         do throws(SecretsFailure) {
             _ = try BucketSecret.variables(in: directory)
         } catch {
-            // Only old attachments depend on the bucket, so the node must start without it.
+            // The secret of the S3 bucket is only checked here. Only old attachments depend on the
+            // bucket, so the node must start without it.
             warnings.append("\(error)")
         }
     }
@@ -126,8 +128,8 @@ struct SecretsReading {
         Bytes(HexDigits.encode(try file.key()))
     }
 
-    /// Reads a push service's secret. A file that the service has issued becomes UTF-8 with line
-    /// feeds, however it was saved.
+    /// Reads a push service's secret. That of Web Push is a plain key. The others are files from
+    /// Apple or Google, and are converted to UTF-8 with line feeds, however they were saved.
     private static func pushSecret(_ file: SecretFile, of provider: PushProvider)
         throws(SecretsFailure) -> Bytes
     {
@@ -156,7 +158,7 @@ struct SecretsReading {
         return line
     }
 
-    /// Blanks inside the line stay, and those around it go.
+    /// The file's only line, without the blanks around it. `content` names it in failures.
     private static func onlyLine(of file: SecretFile, with content: String) throws(SecretsFailure)
         -> String
     {
@@ -169,6 +171,7 @@ struct SecretsReading {
         return line
     }
 
+    /// Reads the superuser of the coordination service, as `user:digest`.
     private static func superuser(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
         let lines = try file.lines().filter { !SecretFile.trimmed($0).isEmpty }
         guard lines.count == 1, lines[0].split(separator: ":").count == 2 else {

@@ -1,13 +1,17 @@
 import Base
 import Settings
 
-/// All keys that change settings, section by section. A new setting needs one line here, a new
-/// limit of all groups one in `MachineLimits`.
+/// The keys of the numeric settings in the configuration file, section by section. Each has its
+/// section, name, setting, range, and the description for `reference.json5`.
+///
+/// A new setting needs one entry here. A new limit that all replica groups follow needs one in
+/// `MachineLimits` instead.
 public enum SettingTable {
     public static let keys: [SettingKey] =
         consensus + storage + bucket + links + clients + MachineLimits.all.map { SettingKey($0) }
 
-    /// The objects that contain the keys, in the order of the reference.
+    /// The names of the file's JSON objects that contain the keys, in the order of
+    /// `reference.json5`.
     public static let sections: [String] = keys.map(\.section).reduce(into: []) { sections, next in
         if !sections.contains(next) { sections.append(next) }
     }
@@ -23,7 +27,8 @@ public enum SettingTable {
         keys.filter { $0.value(in: old) != $0.value(in: new) }
     }
 
-    /// Keys of earlier versions that have no effect any more. They are accepted for good.
+    /// Keys of earlier versions that have no effect any more. They will always be accepted, so that
+    /// old configuration files stay valid.
     static func retiredKeys(of section: String) -> [String] {
         guard section == "gateway" else { return [] }
         return [

@@ -1,18 +1,20 @@
 import Base
 
-/// The key that signs tokens, and the keys that are also accepted during a rotation.
+/// The key that signs tokens, and the keys that are also accepted during a rotation, which replaces
+/// that key without logging anybody out. A rotation has three steps: nodes accept a new key, then
+/// they sign with it and still accept the old one, and at last they drop the old one.
 ///
-/// If the key leaks, replacing the file `tokens` must void all tokens, even in the middle of a
-/// rotation. So another key is accepted only together with the `tokens` that it was rotated with.
-/// The file `tokens-rotation` has a hash of each such pair. Earlier versions neither write nor read
-/// that file. Without it, another key is accepted unless `tokens` was written later.
+/// If the signing key leaks, replacing its file `tokens` must invalidate all tokens, even in the
+/// middle of a rotation. So another key is accepted only together with the signing key that it was
+/// rotated with. The file `tokens-rotation` has a hash of each such pair. Earlier releases neither
+/// write nor read that file. Without it, another key is accepted unless `tokens` was written later.
 struct TokenKeys {
     /// The key that will sign tokens.
     static let nextFile = "tokens-next"
     /// The key that signed tokens before.
     static let previousFile = "tokens-previous"
     static let pairsFile = "tokens-rotation"
-    /// Files that were written within this time count as copied together.
+    /// Files that were written within this time of each other count as copied together.
     private static let copySeconds = 60
 
     let signing: Bytes
@@ -34,14 +36,15 @@ struct TokenKeys {
     private mutating func acceptedKey(in other: SecretFile) throws(SecretsFailure) -> Bytes? {
         guard !other.isMissing else { return nil }
         let key = try other.key()
-        // The two keys are equal after an interrupted step, or after a copy that removed no files.
+        // The two keys are equal after an interrupted step, or if the directory was copied over an
+        // older one whose `tokens-next` stayed.
         guard key != signing else { return nil }
         let pairs = file(Self.pairsFile)
         let cause: String
         if pairs.isMissing {
             let lead = try other.ageSeconds() - file(Secrets.tokensFile).ageSeconds()
             if lead <= Self.copySeconds { return key }
-            cause = "tokens was written \(lead) s after it (touch it if tokens is still the same)"
+            cause = "the file tokens is \(lead) s newer (if its key is unchanged, touch this file)"
         } else {
             if try pairs.trimmedLines().contains(pair(with: key)) { return key }
             cause = "its rotation has ended, or tokens was replaced since"
@@ -57,6 +60,8 @@ struct TokenKeys {
 
     /// Takes the next step of a rotation. If it is interrupted, the accepted keys are those from
     /// before the step or those from after it.
+    ///
+    /// - Parameter lifetime: how many seconds the old key's tokens stay valid.
     func rotate(lifetime: Int) throws(SecretsFailure) -> Secrets.Rotation {
         let (nextFile, previousFile) = (file(Self.nextFile), file(Self.previousFile))
         let hasPairs = !file(Self.pairsFile).isMissing
@@ -86,12 +91,13 @@ struct TokenKeys {
         return .finished
     }
 
+    /// Records in the file of pairs that these keys are accepted beside the signing key.
     private func accept(_ keys: [Bytes]) throws(SecretsFailure) {
         try file(Self.pairsFile).replace(lines: keys.map(pair(with:)))
     }
 
-    /// Removes the other keys. An empty list of pairs stays, so that a copy of the directory also
-    /// ends the rotation on a machine that keeps the removed files.
+    /// Removes the other keys, and leaves an empty file of pairs. Copying the directory to another
+    /// machine may leave the old key files there. The empty file makes that machine ignore them.
     static func endRotation(in directory: String) throws(SecretsFailure) {
         let keys = [nextFile, previousFile].map { SecretFile($0, in: directory) }
         guard keys.contains(where: { !$0.isMissing }) else { return }

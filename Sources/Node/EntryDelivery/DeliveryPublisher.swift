@@ -15,26 +15,30 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var cursor: LogIndex
         /// Where the last batch ended; nil if the next one does not continue a stream.
         var sentThrough: LogIndex?
+        /// The number that the node gave this subscription, to ignore batches of earlier ones.
         let stream: UInt32
+        /// When the node gets a batch even if that is empty, as a report of progress.
         var nextProgress: Instant
         /// Whether the subscriber's request is unanswered. If so, it gets a batch, even an empty
         /// one, as soon as this leader has applied the log up to its cursor.
         var awaitsAnswer = true
     }
 
-    /// A batch ends with the entry that reaches this size. A frame may hold far more.
+    /// A batch ends with the entry that reaches this size. A frame between nodes may hold far more.
     private static var batchBytesMaximum: Int { 1 << 20 }
 
     private let settings: DeliverySettings
     /// Effects in log order. All that have a log index above `start` are here.
     private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
+    /// The index in `recent` of the first effect that is still kept.
     private var recentHead = 0
     private var start: LogIndex
     /// The number of effects since the last `reportToAll`.
     private var unreportedCount = 0
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
-    /// Set in a large cluster while all subscribers have the same cursor, so that `stream` need not
-    /// visit each of them. Their own `cursor` is out of date until `unshareCursor`.
+    /// Set while all subscribers have the same cursor, so that `stream` need not visit each of
+    /// them. Their own `cursor` is out of date until `unshareCursor`. Only a large cluster, of more
+    /// than `smallClusterNodesMaximum` nodes, uses this.
     private var shared: (cursor: LogIndex, nextProgress: Instant)?
 
     /// - Parameter applied: the replica's applied index. Effects up to it cannot be streamed.
@@ -120,16 +124,18 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     mutating func unsubscribeAll() { (subscribers, shared) = (SortedMap(), nil) }
 
-    /// The batches to send now, one for each subscriber at most.
+    /// The batches to send now, one for each subscriber at most. `turn` has the inputs of this
+    /// iteration of the event loop.
     ///
     /// A subscriber whose cursor is ahead of `applied` waits: those entries are committed, and this
     /// leader applies them before its own first entry. A node whose connection has a backlog
-    /// (`StreamTurn.crowded`) waits as well, without delaying the others. If the effects that it
+    /// (`StreamTurn.backlogged`) waits as well, without delaying the others. If the effects that it
     /// lacks are dropped from memory meanwhile, its stream starts again with a gap.
     mutating func stream(
         _ turn: StreamTurn, applied: LogIndex, from machine: borrowing Machine
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
         var batches: [(node: NodeID, batch: StreamedBatch<Machine.Event>)] = []
+        // The entries up to `forgottenThrough` have left memory, and cannot be streamed any more.
         if machine.forgottenThrough > start || unreportedCount > settings.recentEffectsMaximum / 4 {
             reportToAll(at: turn.now)
         }
@@ -138,7 +144,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             turn.connected.isLarge ? skipUnconcerned(turn, applied, machine) : subscribers.keys
         for node in nodes {
             guard var subscriber = subscribers[node] else { continue }
-            if turn.crowded.contains(node) {
+            if turn.backlogged.contains(node) {
                 subscriber.nextProgress = turn.nextProgress
             } else if let cut = nextCut(for: &subscriber, applied: applied, in: turn) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)
@@ -156,16 +162,16 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// Makes a progress report, which is a batch that may be empty, due for every subscriber.
     ///
     /// A node without readers in this group advances its cursor only with such reports. If the
-    /// replicas drop the effects after that cursor, the next leader has to report a gap. So a
-    /// report follows each quarter of `recentEffectsMaximum`, and each drop of flushed entries from
-    /// memory.
+    /// replicas drop the effects after that cursor, the next leader cannot continue the stream, and
+    /// has to report a gap. So a report is due whenever a quarter of `recentEffectsMaximum` new
+    /// effects has been recorded, and whenever flushed entries leave memory.
     private mutating func reportToAll(at now: Instant) {
         unreportedCount = 0
         unshareCursor()
         subscribers.updateEach { $1.nextProgress = min($1.nextProgress, now) }
     }
 
-    /// Shares the cursor if all subscribers have reached it, and stops sharing otherwise.
+    /// Sets `shared` if all subscribers have reached `cursor`, and clears it otherwise.
     private mutating func shareCursor(_ cursor: LogIndex, visited: [NodeID]) {
         if shared != nil {
             let isBehind = visited.contains { subscribers[$0]?.cursor ?? cursor < cursor }
@@ -279,7 +285,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
-            // In a large cluster, reports of progress would be most of a node's frames.
+            // In a large cluster, reports of progress would be most of a node's frames. So they may
+            // wait to share a frame with other traffic, unless they begin a stream.
             let mayWait = !cut.isDue || turn.connected.isLarge && subscriber.sentThrough != nil
             batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && mayWait)
         }

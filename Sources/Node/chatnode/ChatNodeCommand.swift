@@ -80,12 +80,14 @@ enum ChatNodeCommand {
             refuse("\(error)", arguments)
         }
         let configuration = file.configuration
+        // The node notices a changed certificate by its file's version. Take the versions before
+        // reading the files, so that a change in between is noticed too.
         let certificateVersions = configuration.tls?.versions ?? []
         let files = StartFiles(of: configuration)
         guard files.failures.isEmpty else {
             refuse(files.failures.map(\.text).joined(separator: "\n"), arguments)
         }
-        for text in files.warnings { printer.print(ShellObservation.secretDoubted(reason: text)) }
+        for text in files.warnings { printer.print(ShellObservation.secretWarning(reason: text)) }
         guard let node = configuration.node(arguments.node) else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
@@ -169,8 +171,9 @@ enum ChatNodeCommand {
             threads: threads, share: share)
     }
 
-    /// Raises the limit of file descriptors and divides it. If it is too low for
-    /// `connectionsMaximum`, this warns at the start, before the node has to reject clients.
+    /// Raises the limit of file descriptors, and divides it between clients and the node's other
+    /// needs. If it is too low for `connectionsMaximum`, this warns at the start, before the node
+    /// has to reject clients.
     private static func descriptorBudget(
         _ configuration: ClusterConfiguration, _ threads: ConnectionThreads.Options,
         _ arguments: ChatNodeArguments

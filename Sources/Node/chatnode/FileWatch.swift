@@ -2,10 +2,11 @@ import Base
 import SystemIO
 
 /// Runs the `FileInspection` of the node's configuration, secrets and certificates on a thread, one
-/// inspection at a time.
+/// inspection at a time. An inspection reloads changed certificates, and finds *obstacles*: faults
+/// that would keep the node from starting again.
 struct FileWatch {
-    /// An inspection that takes longer is itself an obstacle, because a restart would hang on the
-    /// same files.
+    /// An inspection that takes longer is itself reported as an obstacle to a restart, because a
+    /// restart would hang on the same files.
     private static let lookSecondsMaximum = 10
 
     let worker: FileWorker
@@ -27,13 +28,14 @@ struct FileWatch {
         ]
     }
 
-    /// Call it once a second.
+    /// Starts an inspection, unless one is running. Call it once a second.
     mutating func ask(at now: Instant) {
         secondsWaited = isLooking ? secondsWaited + 1 : 0
         if !isLooking { worker.tasks.post(now) }
         isLooking = true
     }
 
+    /// Takes an inspection's result, which is nil if no file has changed since a recent report.
     mutating func answered(_ report: FileInspection.Report?) {
         (isLooking, secondsWaited) = (false, 0)
         if let report { reported = report.restartObstacles }
@@ -43,6 +45,7 @@ struct FileWatch {
 /// The thread that runs the inspections.
 final class FileWorker: ThreadBody {
     let tasks: Mailbox<Instant>
+    /// The initial state of the inspection. The thread goes on with a copy that only it changes.
     private let first: FileInspection
     private let results: Mailbox<ShellMessage>
 

@@ -2,9 +2,9 @@ import Base
 import HistoryStorage
 public import LogStorage
 
-/// An operator can accept that a backup lacks history files (runs) and attachment parts. The states
-/// still need these files, so a restored cluster reports them as lost, and takes a copy if one
-/// turns up.
+/// An operator can accept that a backup lacks history files (runs) and attachment parts. The
+/// groups' states in the backup still refer to these files. So a restored cluster reports them as
+/// lost, and uses a copy if one turns up.
 extension BackupManifest {
     public var hasLosses: Bool {
         groups.contains { !$0.lostFlushes.isEmpty || !$0.lostParts.isEmpty }
@@ -17,6 +17,7 @@ extension BackupManifest {
     public func mayReplace(_ older: BackupManifest) -> Bool {
         guard hasLosses else { return true }
         let runs = older.runs.map(\.name)
+        // Whether `older` has a history file with a flush that this backup has lost.
         let lacksRun = groups.contains { group in
             group.lostFlushes.contains { lost in
                 runs.contains { group.scope.includes($0) && $0.flushes.overlaps(lost) }
@@ -36,7 +37,7 @@ extension BackupManifest.Group {
     /// Describes each lost attachment part, and each range of flushes whose messages are lost.
     public var losses: [String] {
         lostFlushes.map {
-            "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)"
+            "the messages of \(id) in the flushes \($0.lowerBound) to \($0.upperBound)"
         }
             + lostParts.map { "\($0.name) of the attachment \($0.attachment.text)" }
     }

@@ -87,6 +87,8 @@ enum BenchProgram {
         return line.isComplete
     }
 
+    /// Runs `send`, `latency` or `deliver`: creates users and chats, sends messages, and then reads
+    /// all chats to check them against the record of what was sent (the ledger).
     private static func measure(
         _ settings: LoadSettings, config: String
     ) throws(BenchFailure) -> BenchReport {
@@ -98,6 +100,7 @@ enum BenchProgram {
         let servers = ServerProcesses(try builder.nodeStatuses())
         var report = BenchReport(settings)
 
+        // `accompany` sends the messages of `run`, and makes log-ins meanwhile if they are wanted.
         var logIns = try LogInLoad(&builder)
         var run = try LoadRun.prepare(cluster, settings, population, seed: seed)
         try run.connect()

@@ -19,6 +19,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case failover
     case compare
 
+    /// The command's name on the command line.
     var word: String? {
         switch self {
         case .program: nil
@@ -42,7 +43,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// The options of a command that accepts only some of the load's options; nil for the others.
+    /// The options of a command that accepts only some of those for `LoadSettings`; nil for the
+    /// other commands.
     var options: [String]? {
         switch self {
         case .members, .logIns: ["--connections", "--seconds", "--warm-up"]
@@ -126,7 +128,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         usage: chatbench [--config FILE] [--json] send [OPTIONS]
 
         A closed loop: each connection sends its next message when one of its messages is
-        acknowledged. Messages rejected for now are sent again with the same client id and counted.
+        acknowledged. Messages with a temporary error are counted, and sent again with the same
+        client id.
 
           --connections N      number of sending sockets (64)
           --in-flight M        unacknowledged messages of one connection (1)

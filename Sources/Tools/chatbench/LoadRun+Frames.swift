@@ -3,7 +3,9 @@ import ChatWire
 import HTTPWire
 import SystemIO
 
-/// Frames that clients and servers exchange over WebSockets.
+/// Writes and reads the WebSocket frames of the benchmark's clients. `ledger` records each message
+/// under a number, and the `id` of its frame is that number plus `SendTemplate.idBase`. `tally` has
+/// the run's counts and latencies. A conversation is a chat's index among the benchmark's chats.
 extension LoadRun {
     mutating func sendHello(on connection: LoadConnection) {
         var hello = Hello(id: .number(0), token: connection.token)
@@ -77,6 +79,7 @@ extension LoadRun {
         }
     }
 
+    /// Keeps a received frame for the caller, if the caller collects `arrivals`.
     private mutating func record(
         _ found: Arrival.Found, on connection: LoadConnection, at now: Instant
     ) {
@@ -95,6 +98,7 @@ extension LoadRun {
         if isSending { sendNext(on: connection, at: now) }
     }
 
+    /// Decodes a frame that the fast `SocketScanner` has not recognized.
     private mutating func receiveWhole(
         _ bytes: Bytes, on connection: LoadConnection, at now: Instant
     ) throws(BenchFailure) {
@@ -114,7 +118,8 @@ extension LoadRun {
                 UInt64(clamping: id) &- SendTemplate.idBase, seq: receipt.seq.rawValue,
                 on: connection, at: now)
         case .error(.number(..<0), let report) where report.code.retry == .same:
-            // A negative id belongs to a call, which its caller retries on the same connection.
+            // A negative id belongs to a request other than a message. The code that has sent it
+            // retries it on the same connection.
             tally.retries[report.code.rawValue, default: 0] += 1
         case .error(.number(let id), let report):
             let number = UInt64(clamping: id) &- SendTemplate.idBase
@@ -128,19 +133,22 @@ extension LoadRun {
         }
     }
 
+    /// The connection is ready. Sends its unacknowledged messages again.
     mutating func opened(_ connection: LoadConnection) {
         connection.phase = .open
         dialsCount -= 1
         openCount += 1
         guard isSending || outstandingCount > 0 else { return }
         for number in ledger.unanswered(of: connection.index) {
-            order?.doubt(number)
-            repeats.cancel(number)
+            order?.markUncertain(number)
+            pendingRetries.cancel(number)
             send(number, on: connection)
         }
     }
 
-    /// - Parameter id: nil for an entry that is only counted.
+    /// Counts a pushed entry, and records how long its delivery took.
+    ///
+    /// - Parameter id: the entry's client id. If it is nil, the entry is only counted.
     private mutating func delivered(_ id: ClientMessageID?, at now: Instant) {
         tally.pushesCount += 1
         guard isMeasuring, let id, let number = ledger.number(of: id),
@@ -149,6 +157,8 @@ extension LoadRun {
         tally.deliveries.record(microseconds: Self.microseconds(now - record.sentAt))
     }
 
+    /// Handles an error as its code says: retries the message, reconnects, or ends the run.
+    ///
     /// - Parameter number: the rejected message, or nil if the error is not about a message.
     mutating func refused(
         _ number: UInt64?, _ report: ErrorReport, on connection: LoadConnection, at now: Instant
@@ -167,8 +177,8 @@ extension LoadRun {
                 return
             }
             let pause = Duration.milliseconds(report.afterMilliseconds ?? 20)
-            if report.code != .overloaded { order?.doubt(number) }
-            repeats.set(number, atNanoseconds: (now + pause).nanoseconds)
+            if report.code != .overloaded { order?.markUncertain(number) }
+            pendingRetries.set(number, atNanoseconds: (now + pause).nanoseconds)
         }
     }
 

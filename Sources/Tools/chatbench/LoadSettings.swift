@@ -49,9 +49,9 @@ public struct LoadSettings: Hashable, Sendable {
     public var inFlight = 1
     /// Messages that a connection sends to one chat before it goes on to the next.
     public var burst = 1
-    /// Length of the measured window.
+    /// How long the load is measured.
     public var seconds = 10
-    /// Load before the measured window.
+    /// How long the load runs before it is measured.
     public var warmUpSeconds = 2
     /// Number of chats, shared among the senders.
     public var chats = 64
@@ -60,7 +60,7 @@ public struct LoadSettings: Hashable, Sendable {
     public var audience = 0
     /// Length of each text, which is ASCII.
     public var textBytes = 100
-    /// Log-ins beside the messages.
+    /// The rate at which users log in while the messages are sent.
     public var logInsPerSecond = 0
     /// How many accounts `chatbench accounts` creates.
     public var accounts = 1_000_000
@@ -70,7 +70,8 @@ public struct LoadSettings: Hashable, Sendable {
     public var messages = 100_000
     /// The node that `chatbench crowd` kills.
     public var victim: NodeID?
-    /// The folder through which the processes of `chatbench crowd` wait for each other.
+    /// A folder that the processes of `chatbench crowd` share. Each marks there which step it has
+    /// reached, and waits for the others.
     public var meeting: String?
     public var receivers = Receivers.offline
     public var place = Place.home
@@ -82,11 +83,11 @@ public struct LoadSettings: Hashable, Sendable {
     /// theirs.
     public var sendersCount: Int { min(connections, chats) }
 
-    /// Whether the run measures deliveries.
+    /// Whether each message goes to many members of a group chat. The run then measures deliveries.
     public var isFanOut: Bool { audience > 0 }
 
-    /// The name of the case in the comparison: connections x messages in flight, or for a fan-out
-    /// members x messages in flight.
+    /// The name of this load in the printed figures, such as `8x32`: connections x messages in
+    /// flight. For a fan-out it is members x messages in flight.
     public var caseName: String {
         if isFanOut { return "fanout\(audience)x\(connections * inFlight)" }
         return "\(connections)x\(inFlight)" + (transport == .http ? "_http" : "")

@@ -5,7 +5,7 @@ import SystemIO
 
 /// The admin ports of `--address`, through which a command finds the cluster's nodes.
 struct AdminAddresses {
-    /// A node that has answered at one of the addresses.
+    /// A node that has answered at one of the addresses, with its node list (`roster`).
     private struct Found {
         let address: NodeConfiguration
         let roster: RosterStatus
@@ -48,8 +48,9 @@ struct AdminAddresses {
         (self.endpoints, usesTLS) = (endpoints, schemes.first.map { $0 == "https://" })
     }
 
-    /// Asks all addresses for the node list. A node that answers keeps the address at which it did,
-    /// so that tunnels work.
+    /// Asks all addresses for the node list. For a node that answers, the result has the address at
+    /// which it answered in place of the one in the node list. So a node can be reached through a
+    /// tunnel.
     ///
     /// - Parameter model: a node from which to copy the settings that all nodes share.
     /// - Returns: the nodes that were not removed, and the node list, preferably from a node that
@@ -112,8 +113,8 @@ struct AdminAddresses {
         throw .unreachable("no node answers:\n" + reasons.joined(separator: "\n"))
     }
 
-    /// A name may stand for many nodes, so each of its IP addresses is asked. `host` stays the
-    /// name, which the certificate must have.
+    /// Resolves the host names. A name may stand for many nodes, so the result has an element for
+    /// each of its IP addresses. `host` stays the name, which the certificate must have.
     private func resolved(
         like model: NodeConfiguration
     ) -> (addresses: [NodeConfiguration], failures: [String]) {

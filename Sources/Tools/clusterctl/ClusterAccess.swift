@@ -10,7 +10,9 @@ struct ClusterAccess {
     let addresses: AdminAddresses?
     /// The certificates to trust; nil if the admin ports use no TLS.
     let trust: TLSTrust?
+    /// False if only an address is given, and no configuration file.
     let hasFile: Bool
+    /// The path of the configuration file. It is not read unless `hasFile` is true.
     let file: String
     private let tokenFile: String?
     private let tokenInEnvironment: String?
@@ -57,10 +59,12 @@ struct ClusterAccess {
 
     /// Reads the admin token. That happens only on demand, because health probes need no token.
     func token() throws(ControlFailure) -> String {
-        // The operand looks like the token itself. The error about a missing file would print it.
+        // Refuse a value of `--token-file` that looks like the token itself, because the error
+        // about a missing file would print it.
         if let tokenFile, tokenFile.count == 64, tokenFile.allSatisfy(\.isHexDigit) {
             throw .usage("--token-file takes a path; put the token itself into ROOKERY_TOKEN")
         }
+        // A sample cluster of the repository has no secrets until its first start.
         if tokenFile == nil, hasFile, !Checkout.exists(configuration.secretDirectory),
             let sample = Checkout.sampleName(of: file)
         {

@@ -12,8 +12,11 @@ struct HelpText {
 
         """
 
+    /// The help for the command with these words, such as `user`, `import`. An empty path gives the
+    /// list of all commands.
     func text(for path: [String]) -> String {
         let family = commands.filter { $0.path.starts(with: path) }
+        // A command that another one has replaced, such as `nodes`, still works but is not listed.
         let shown = family.filter { HelpTopics.replacement(of: $0) == nil }
         let parts =
             if path.isEmpty {

@@ -3,8 +3,9 @@ import Base
 
 /// Warnings for commands after which the cluster no longer survives the loss of a zone or a host.
 ///
-/// Such a command is carried out, since the operator may know better. But `status` names the risk
-/// only when the voters have moved, and a removal can no longer be cancelled by then.
+/// The warnings are derived from the node list. The command is still carried out, since the
+/// operator may know better. But it warns at once, because `clusterctl status` names the risk only
+/// when the voters have moved, and a removal can no longer be cancelled by then.
 extension RosterStatus {
     func warning(aboutRemoving removed: [NodeID]) -> String? {
         guard let count = replicas.map({ Int($0) }) else { return nil }
@@ -26,7 +27,8 @@ extension RosterStatus {
         }
     }
 
-    /// Why the cluster would refuse to remove the last of these nodes; nil if enough remain.
+    /// Why these nodes cannot all be removed: too few nodes would be left for some role. Nil if
+    /// enough remain.
     func shortage(without removed: [NodeID]) -> String? {
         let needs: [(NodeRole, Int)] = [
             (.storage, Int(replicas ?? 1)), (.coordination, 1), (.gateway, 1),
@@ -81,7 +83,8 @@ extension RosterStatus {
         nodes.filter { $0.roles.contains(role) && $0.state != .leaving && $0.state != .gone }
     }
 
-    /// "host" or "zone", if a group could survive the loss of any one before, and cannot after.
+    /// Returns "host" if a group could survive the loss of any one host before the change, and
+    /// cannot afterwards. Otherwise returns "zone" if the same holds for zones, or nil.
     private static func lostDomain(from before: Choice, to after: Choice) -> String? {
         let domains: [(name: String, of: KeyPath<RosterNode, String>)] = [
             ("host", \.host), ("zone", \.zone),
@@ -90,7 +93,8 @@ extension RosterStatus {
             .name
     }
 
-    /// Whether the voters can be chosen so that each domain has less than half of them.
+    /// Whether the voters can be chosen so that each host, or each zone, has less than half of
+    /// them.
     private static func canSpread(
         _ choice: Choice, over domain: KeyPath<RosterNode, String>
     ) -> Bool {

@@ -8,7 +8,8 @@ public struct Table: Hashable, Sendable {
         case right
     }
 
-    /// A command lists its columns in its description, so that its help explains them.
+    /// One column. A command's `CommandDescription` has its columns too, so that the command's help
+    /// can explain them.
     public struct Column: Hashable, Sendable {
         public let title: String
         public let alignment: Alignment

@@ -21,12 +21,13 @@ struct UserCalls {
         let method: HTTPMethod
         let target: String
         let body: Bytes
+        /// The user on whose behalf the call is made; nil for the key's own bot.
         let user: String?
 
         var name: String { "\(method.rawValue) \(target)" }
     }
 
-    /// How long a call is retried while nodes are down or say "later".
+    /// How long a call is retried while nodes are down or answer with status 408, 429 or 5xx.
     private static let retryMaximum = Duration.seconds(15)
 
     private let nodes: [NodeConfiguration]
@@ -71,11 +72,12 @@ struct UserCalls {
             let failure: ControlFailure
             switch try exchange(call, with: nodes[current]) {
             case .success(let response):
-                let isPassing = [408, 429].contains(response.status) || response.status >= 500
-                guard isPassing || response.status == 401 else { return response }
+                let isTemporary = [408, 429].contains(response.status) || response.status >= 500
+                // 401 refuses the key itself, so it is thrown and not left to the caller.
+                guard isTemporary || response.status == 401 else { return response }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
                 failure = .bad("\(name): status \(response.status): \(text)")
-                guard isPassing else { throw failure }
+                guard isTemporary else { throw failure }
             case .failure(let reason): failure = reason.asControlFailure("\(name): ")
             }
             guard SystemClock.instant() < deadline else { throw failure }

@@ -1,11 +1,14 @@
 public import Base
 
-/// The response to `/admin/v1/history`.
+/// The response to `/admin/v1/history`: the cluster's recent rates and levels, such as messages per
+/// second and users online, for the charts of the operator's web page.
 public struct FigureHistory: AdminShape {
-    /// The end of the last point.
+    /// When the period of the last point ends.
     public var time: WallTime
+    /// The length of the period that each point covers.
     public var stepSeconds: UInt32
-    /// The oldest first; nil where no node has samples.
+    /// One point for each period, the oldest first. A point is nil if no node has samples of its
+    /// period.
     public var points: [Figures?]
     /// Nodes whose figures are not included.
     public var missing: [NodeID] = []
@@ -28,7 +31,8 @@ public struct FigureHistory: AdminShape {
         json.member("time", time.milliseconds)
         json.member("step_seconds", UInt64(stepSeconds))
         json.member("missing", ids: missing)
-        // With the bounds of `send_buckets`, a reader can find the percentiles of several points.
+        // Each point has a histogram of the latency of sends, `send_buckets`. With the bounds of
+        // its buckets, a reader can compute percentiles over several points.
         json.key("send_bounds_seconds")
         json.beginArray()
         for bound in Metric.boundsMicroseconds { json.value(Double(bound) / 1e6) }

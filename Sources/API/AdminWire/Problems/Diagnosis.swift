@@ -3,8 +3,13 @@ import Settings
 
 /// Turns the nodes' reports into the list of problems. Every place that shows problems uses this
 /// list, so all agree.
+///
+/// A *symptom* is something wrong that one node has seen. A *problem* combines the symptoms with
+/// the same cause: if n1 and n2 both report that n3 does not answer, that is one problem. A problem
+/// is *pending* until it has lasted for the delay of its code. A voter is *in step* if it answers
+/// its leader and has the whole log, except for entries in transit.
 public struct Diagnosis {
-    /// A longer list of names ends with a count.
+    /// The most ids that `names` lists. For the others it gives only a count.
     private static let namesMaximum = 6
 
     /// A move or split that has made progress within this time is running normally, and is not even
@@ -16,7 +21,8 @@ public struct Diagnosis {
     private let nodes: [NodeStatus]
     private let symptoms: [Symptom]
 
-    /// The most severe first, including pending ones.
+    /// All problems, including pending ones, in the order of `ProblemCode`: causes come before
+    /// their effects.
     public static func problems(in survey: ClusterSurvey) -> [Problem] {
         // Leave out groups that serve nobody: a parent that has been split, and a successor that
         // has no partitions yet.
@@ -72,6 +78,7 @@ public struct Diagnosis {
 
     // MARK: Nodes
 
+    /// The problem for a symptom that is about one node; nil if the symptom names no node.
     private func ofOneNode(_ code: ProblemCode, _ symptom: Symptom) -> Problem? {
         guard let node = symptom.node else { return nil }
         var found = problem(code, "\(node): \(symptom.detail)", on: node)
@@ -96,8 +103,8 @@ public struct Diagnosis {
             let worst = all.contains(where: \.isCritical) ? all.filter(\.isCritical) : all
             let symptom = worst.first(where: own.contains) ?? worst[0]
             var found = ofOneNode(code, symptom)
-            // A disk that is slow enough to cost leaderships is reported after the same short delay
-            // as a slow link.
+            // `milliseconds` is set if the disk is so slow that the node hands the groups that it
+            // leads to other nodes. That is reported after the same short delay as a slow link.
             if symptom.milliseconds != nil, symptom.seconds >= ProblemCode.linkSlow.delaySeconds {
                 found?.isPending = false
             }
@@ -105,8 +112,9 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem for each node that is behind, and one for all that wait for the groups' leaders.
-    /// A disk that hangs or is very slow explains such waits, and has its own problem.
+    /// One problem for each node that cannot keep up with its requests, and one for all nodes that
+    /// shed load because the groups' leaders cannot. Symptoms of the second kind name no node. A
+    /// disk that hangs or is very slow explains slow leaders, and has its own problem.
     private var overloads: [Problem] {
         let code: ProblemCode = .nodeOverloaded
         let behind: [Problem] = seen(code).compactMap { ofOneNode(code, $0) }
@@ -122,6 +130,9 @@ public struct Diagnosis {
         return behind + [problem(code, what)]
     }
 
+    /// Nodes of another cluster with the same name. That is critical if the other cluster is older
+    /// and says that nodes of this cluster belong to it. Those nodes have then lost their data, and
+    /// have formed this cluster anew.
     private var otherClusters: [Problem] {
         let claims = seen(.otherCluster).filter(\.isCritical).map(\.detail)
         return distinct(.otherCluster).map { problem in
@@ -174,7 +185,7 @@ public struct Diagnosis {
                 on: usual.others.count == 1 ? usual.others.first : nil)
             if name == "push-\(PushProvider.webPush.rawValue)" {
                 found.means =
-                    "Browsers get no notifications from nodes with another key than theirs."
+                    "A browser gets notifications only from nodes with the key it subscribed with."
             }
             return found
         }
@@ -234,7 +245,8 @@ public struct Diagnosis {
         return found
     }
 
-    /// The nodes that are not ready, unless another problem already gives the reason.
+    /// The nodes that are not ready, unless another problem already gives the reason: the node is
+    /// fenced, or has `obstacles`, which keep it out of groups until an operator acts.
     private var notReady: [Problem] {
         let fenced = seen(.nodeFenced).map(\.node)
         return nodes.filter {
@@ -242,6 +254,8 @@ public struct Diagnosis {
         }.map { problem(.nodeNotReady, "\($0.node) is \($0.state.rawValue)", on: $0.node) }
     }
 
+    /// The warnings that the nodes have worded themselves, except those about long-failing hooks,
+    /// which `hookParked` reports.
     private var notices: [Problem] {
         let parked = seen(.hookParked).map(\.detail)
         return nodes.flatMap { node in
@@ -273,7 +287,8 @@ public struct Diagnosis {
 
     // MARK: Groups
 
-    /// Whether the group once had data, and now has none although all its possible voters answer.
+    /// Whether the group once had data, and now has none although all nodes that may have been its
+    /// voters answer.
     private func isLost(_ group: GroupSummary) -> Bool {
         guard group.replicas.allSatisfy(\.members.isEmpty),
             let planned = survey.groupsInTables?.first(where: { $0.group == group.group }),
@@ -283,7 +298,10 @@ public struct Diagnosis {
     }
 
     private var lost: [Problem] {
-        // Without the coordination group, empty nodes cannot learn that they were voters.
+        // A lost group usually dates from when it lost its leader. But if the coordination group
+        // (`tree`) has no leader either, nodes that have lost their data cannot learn that they
+        // were voters, so none reports the lost group as leaderless. The problem then dates from
+        // when the coordination group lost its leader.
         let tree = groups.filter { $0.kind == .coordination && $0.leader == nil }.map(\.group)
         return groups.filter(isLost).map { group in
             var found = problem(
@@ -296,7 +314,8 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem for each cause. It names the groups.
+    /// The problems of groups that depend on one node, host or zone. There is one problem for each
+    /// cause, which names the groups.
     private func placements(_ code: ProblemCode) -> [Problem] {
         var causes = SortedMap<String, [Symptom]>()
         for symptom in seen(code) { causes[symptom.detail, default: []].append(symptom) }
@@ -312,7 +331,8 @@ public struct Diagnosis {
         let stopped = groups.filter { $0.leader == nil && !isLost($0) }
         guard !stopped.isEmpty else { return [] }
         let ids = stopped.map(\.group)
-        // No node watches a group whose voters are all silent.
+        // If all voters of a group are silent, none reports since when it has had no leader. The
+        // problem then dates from when the last node fell silent.
         let isUnwatched = stopped.contains { answering($0) == 0 }
         let lost = isUnwatched ? survey.silent.compactMap { age(.nodeSilent, on: $0) }.min() : nil
         var found = problem(
@@ -322,6 +342,7 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
+        // These groups need no recovery, because they can still elect a leader.
         let whole = stopped.filter(hasMajority).map(\.group)
         if stopped.contains(where: { $0.kind == .coordination && !whole.contains($0.group) }) {
             found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
@@ -349,6 +370,7 @@ public struct Diagnosis {
         }
     }
 
+    /// A sentence that says what users cannot do while these groups are stopped.
     private func consequence(of stopped: [GroupSummary]) -> String {
         if stopped.contains(where: { $0.kind == .coordination }) {
             return "Without g0, all nodes reject clients."
@@ -357,9 +379,9 @@ public struct Diagnosis {
         guard !accounts.isEmpty else {
             return "Users can neither read nor write the chats that are stored there."
         }
-        let isPart = groups.contains { $0.kind == .membership && $0.leader != nil }
+        let hasOtherAccounts = groups.contains { $0.kind == .membership && $0.leader != nil }
         return "Without \(Self.names(accounts)), "
-            + (isPart
+            + (hasOtherAccounts
                 ? "the users who are stored there cannot log in or connect, and calls that need"
                     + " these users, or the chats and names there, fail."
                 : "users cannot log in, connect or change chats.")
@@ -371,6 +393,7 @@ public struct Diagnosis {
         return found
     }
 
+    /// One problem for each running node with voters that are not in step.
     private var behind: [Problem] {
         var lagging = SortedMap<NodeID, [ReplicaGroupID]>()
         for group in groups where group.leader != nil {
@@ -402,8 +425,10 @@ public struct Diagnosis {
         }
     }
 
-    /// All nodes watch each change. Only the receiver of a replica sees its bytes arrive, so the
-    /// latest progress that any node has seen counts.
+    /// The moves, splits and removals of nodes that make no progress. All nodes report on each of
+    /// them, but only the receiver of a replica sees its bytes arrive. So the report with the most
+    /// recent progress counts. A split is critical if the parent has ended and a successor has had
+    /// no leader yet.
     private var stuckChanges: [Problem] {
         var shown: [Symptom] = []
         for symptom in seen(.changeStuck).sorted(by: { $0.seconds < $1.seconds })
@@ -433,7 +458,9 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem, since a jump of the clocks reaches all groups.
+    /// If a group's time has jumped by over a day, its purges leave expired messages on disk,
+    /// because the new time may be wrong. This is one problem for all groups, since a jump of the
+    /// nodes' clocks affects them all.
     private var waitingPurges: [Problem] {
         let symptoms = seen(.purgeWaits)
         guard let detail = symptoms.map(\.detail).min() else { return [] }
@@ -445,6 +472,8 @@ public struct Diagnosis {
         ]
     }
 
+    /// The groups whose replicas had different states at the same index, when an operator last
+    /// asked for the hashes of their states.
     private var differing: [Problem] {
         let digested = survey.reports.flatMap { $0.health?.digested ?? [] }
         return GroupSummary.summarize(digested, planned: [], queried: []).compactMap { group in
@@ -456,11 +485,12 @@ public struct Diagnosis {
         }
     }
 
+    /// How many voters of the group answer.
     private func answering(_ group: GroupSummary) -> Int {
         voters(of: group).count { !survey.silent.contains($0) }
     }
 
-    /// The tables still know the voters of a group of which no replica answers.
+    /// The group's voters. If none of its replicas answers, they come from the cluster's tables.
     private func voters(of group: GroupSummary) -> [NodeID] {
         guard group.voters.isEmpty else { return group.voters }
         return survey.groupsInTables?.first { $0.group == group.group }?.lastVoters ?? []
@@ -473,11 +503,13 @@ public struct Diagnosis {
 
     // MARK: Ages and sentences
 
+    /// The symptoms with this code, from all nodes.
     private func seen(_ code: ProblemCode) -> [Symptom] {
         symptoms.filter { $0.code == code.rawValue }
     }
 
-    /// One problem for what several nodes see alike.
+    /// One problem for each different `detail` of the code's symptoms, however many nodes report
+    /// it.
     private func distinct(_ code: ProblemCode) -> [Problem] {
         Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
@@ -506,6 +538,7 @@ public struct Diagnosis {
             means: code.means, todo: code.todo, command: code.command)
     }
 
+    /// The ids as a text for people, such as `n1, n2`.
     public static func names(_ ids: [some Identifier]) -> String {
         let rest = ids.count - namesMaximum
         return ids.prefix(namesMaximum).map { "\($0)" }.joined(separator: ", ")

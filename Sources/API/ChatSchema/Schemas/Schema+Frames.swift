@@ -1,6 +1,6 @@
 import ChatWire
 
-// The frames that clients send.
+// The schemas of the frames that clients send. A field whose name ends with `?` is optional.
 extension Schema {
     public static let clientFrame: Schema = union(
         "ClientFrame",
@@ -16,6 +16,7 @@ extension Schema {
             getFrame, syncFrame, callFrame, watchFrame, typingFrame, signalFrame,
         ])
 
+    /// A `hello` without a token, as long polling sends it. The token is then in a header.
     public static let pollHello: Schema = object(
         "PollHello",
         [
@@ -24,9 +25,11 @@ extension Schema {
             "receipts?": choice(ReceiptMode.self),
         ])
 
+    /// A numeric id may be negative, down to JavaScript's smallest safe integer.
     private static let frameID: Schema = union(
         "FrameID", [number(from: 1 - 1 << 53), text(bytes: 0...FrameID.textBytesMaximum)])
 
+    /// The fields of all frames that add an entry to a chat.
     private static let posting: Schema = object(
         "Posting", ["id": frameID, "chat": id, "client_id": clientID])
 
@@ -55,6 +58,7 @@ extension Schema {
     private static let typingFrame: Schema = object(
         "TypingFrame", ["op": word("typing"), "chat": id, "on": flag])
 
+    /// App-defined data for a chat's connected devices, which is not stored.
     private static let signal: Schema = object(
         "Signal",
         [
@@ -73,7 +77,7 @@ extension Schema {
         "SignalFrame", extending: signal, with: ["to?": list(id, atMost: Signal.recipientsMaximum)])
 }
 
-// The frames that servers send.
+// The schemas of the frames that servers send.
 extension Schema {
     public static let serverFrame: Schema = union(
         "ServerFrame", okFrames + answers + pushes + userChanges + notices)
@@ -106,14 +110,15 @@ extension Schema {
 
     private static let okFrame: Schema = object("OkFrame", ["op": word("ok"), "id": frameID])
 
-    /// The kinds of `ok`. They share their `op`, so each excludes the members that mark the others.
+    /// The kinds of `ok`. They share their `op`, so each excludes the fields that mark the others.
     private static let okFrames: [Schema] = [
         object("SendOk", extending: okFrame, sendReceipt, with: [:]),
         object("GetOk", extending: okFrame, entryPage, with: [:]),
         object("SyncOk", extending: okFrame, conversationPage, with: [:]),
         object("CallOk", extending: okFrame, with: ["status": number, "body?": anyJSON]),
-        // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. As
-        // `OkFrame`, this one would also take the answers to `send` and `sync`.
+        // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. This
+        // variant has no further fields, so it fits every `ok` and must come last. Under the name
+        // `OkFrame`, it would come before `SendOk` and `SyncOk`.
         okFrame.renamed("WatchOk"),
     ].map { $0.excluding(["seq", "entries", "chats", "status"]) }
 
@@ -123,6 +128,7 @@ extension Schema {
         object("PongFrame", ["op": word("pong"), "time": time]),
     ]
 
+    /// Frames that the server numbers in `push`, so that a client can acknowledge them.
     private static let pushes: [Schema] = [
         object("EntryPush", extending: entry, with: ["op": word("entry"), "push": number]),
         object("GapPush", ["op": word("gap"), "push": number, "chat": id, "head": head]),
@@ -151,6 +157,7 @@ extension Schema {
     private static let presence: Schema = object(
         "Presence", ["user": id, "state": choice(Presence.State.self), "last_seen?": time])
 
+    /// Frames that the server sends unasked and does not number.
     private static let notices: [Schema] = [
         object(
             "Receipt",

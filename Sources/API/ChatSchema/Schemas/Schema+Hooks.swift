@@ -1,7 +1,8 @@
 import ChatTypes
 import ChatWire
 
-// What the cluster posts to a hook.
+// The schemas of the events that the cluster posts to hooks. A hook is a webhook: a URL of the
+// operator's own server.
 extension Schema {
     static let hookHeaders: [Member] = members([
         "Rookery-Signature": text(matching: #"^[0-9]+\.[0-9a-f]{64}$"#).noting(
@@ -13,9 +14,11 @@ extension Schema {
 
     private static let standardHeader: Schema = text.noting("As in Standard Webhooks.")
 
+    /// A hook's status 410 (Gone) can mean that a push token is gone, or that the hook itself is.
+    /// A request without events finds out which.
     static let hookRequest: Schema = object(
         "HookRequest",
-        ["events": list(hookEvent).noting("Empty in the request that follows a status 410.")])
+        ["events": list(hookEvent).noting("Empty if a node tests the hook after a status 410.")])
 
     private static let hookEvent: Schema = union(
         "HookEvent",
@@ -48,6 +51,7 @@ extension Schema {
             "sealed?": flag.noting("The chat is sealed, so `text` is empty and cannot be changed."),
         ])
 
+    /// A message or an edit that waits for the app's check, and so has no `seq` yet.
     private static let unpublishedEntry: Schema = object(
         "UnpublishedEntry",
         [
@@ -68,6 +72,7 @@ extension Schema {
                 "With `refuse`. The sender gets up to \(CheckAnswer.reasonBytesMaximum) bytes."),
         ])
 
+    /// The members of all events that ask for a push notification to one device.
     private static let deviceEvent: Schema = object(
         "DeviceEvent",
         [
@@ -85,6 +90,7 @@ extension Schema {
             "request?": flag.noting("The chat is a request that the user has not accepted."),
         ])
 
+    /// The user was added to a group chat.
     private static let addedEvent: Schema = object(
         "AddedEvent", extending: deviceEvent,
         with: [
@@ -97,6 +103,8 @@ extension Schema {
         "FriendRequestEvent", extending: deviceEvent,
         with: ["kind": word("friend_request"), "sender": id, "name": text, "time": time])
 
+    /// A silent update: the user's unread messages have changed, as after reading on another
+    /// device.
     private static let unreadEvent: Schema = object(
         "UnreadEvent", extending: deviceEvent,
         with: ["kind": word("unread"), "chat": id, "read": number])

@@ -1,14 +1,15 @@
 public import Base
 import ChatTypes
 
-/// The app's answer to the hook event `check`, which asks whether a message may be published.
+/// The app's answer to the hook event `check`, which asks whether a message may be stored.
 public enum CheckAnswer: Hashable, Sendable {
     case accept
-    /// Publish the message with these changes. A field that is nil stays as the sender gave it.
+    /// Store the message with these changes. A field that is nil stays as the sender gave it.
     case change(text: Bytes?, data: Bytes?)
-    /// The app wants a change that no message can have. The original must not be published then.
+    /// The app wants a change that is not valid, for the reason in the text. The original must not
+    /// be stored then.
     case invalidChange(String)
-    /// The reason is never empty.
+    /// Do not store the message. The reason is for the sender, and is nil or not empty.
     case refuse(reason: String?)
 
     public static let reasonBytesMaximum = 256
@@ -35,8 +36,8 @@ public enum CheckAnswer: Hashable, Sendable {
     /// Looks for a refusal or a change in an answer that is not valid JSON.
     ///
     /// A sender can make the app's JSON invalid, for example with an emoji at the place where the
-    /// app cuts a text. That must not turn a refusal into a failed check, because a failed check
-    /// may publish the message.
+    /// app cuts a text. That must not turn a refusal into a failed check, because the operator
+    /// may have chosen to accept messages whose check fails.
     private static func objection(inInvalid bytes: Bytes) -> CheckAnswer? {
         guard bytes.array.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") else { return nil }
         let strings = bytes.split(at: UInt8(ascii: "\""), maximum: .max)
@@ -57,7 +58,8 @@ public enum CheckAnswer: Hashable, Sendable {
         }
     }
 
-    /// Cuts a long text between two Unicode scalars.
+    /// The app's reason, cut to `reasonBytesMaximum` between two Unicode scalars; nil if it is
+    /// empty.
     private static func reason(_ text: Bytes) -> String? {
         var end = min(text.count, reasonBytesMaximum)
         while end > 0, end < text.count, text[end] & 0xC0 == 0x80 { end -= 1 }
@@ -66,8 +68,8 @@ public enum CheckAnswer: Hashable, Sendable {
 }
 
 extension EntryFrame {
-    /// Writes a message or an edit for the event `check`: without the position and the digest,
-    /// which it does not have yet, and without a ciphertext.
+    /// Writes a message or an edit for the event `check`. It leaves out the `seq` and the running
+    /// hash, which the entry does not have yet, and any ciphertext.
     public func writeUnpublished(into json: inout JSONWriter) {
         json.beginObject()
         json.member("chat", chat)

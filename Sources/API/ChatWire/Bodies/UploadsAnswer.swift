@@ -2,10 +2,14 @@ public import Base
 
 /// A row of `GET /v1/attachments`.
 public struct ListedUpload: Hashable, Sendable {
+    /// The attachment's id.
     public var attachment: String
+    /// The name, the media type and the size with which the upload began.
     public var upload: UploadRequest
     /// The number of bytes that are stored; nil if all are.
     public var offset: UInt64?
+    /// When the upload began. For an upload from before format 3, it may be the time of a later
+    /// use.
     public var time: WallTime
 
     public init(attachment: String, upload: UploadRequest, offset: UInt64?, time: WallTime) {

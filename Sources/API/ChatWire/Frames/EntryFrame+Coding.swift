@@ -1,6 +1,11 @@
 public import Base
 import ChatTypes
 
+/// The JSON of a chat's entry.
+///
+/// Each entry has a `digest`, a running hash of the chat's log that clients can verify. If a client
+/// cannot hash the entry's content itself, for example because the text was deleted, it gets the
+/// content's hash in `body_hash`.
 extension EntryFrame {
     func writeMembers(into json: inout JSONWriter) {
         json.member("chat", chat)
@@ -12,8 +17,8 @@ extension EntryFrame {
         if let clientID { json.member("client_id", clientID) }
         if !isDeleted { json.member("text", ifAny: text) }
         json.member("target", ifAny: target)
-        // A group chat that a server key has created can begin and end without members. Programs of
-        // older releases still expect the list.
+        // A group chat that a server key has created can have no members, so its first `join` or
+        // last `leave` can name nobody. Programs of older releases expect `users` even then.
         if users.isEmpty, kind == .join || kind == .leave { json.emptyList("users") }
         json.members("users", users)
         json.member("more", ifTrue: hasMore)
@@ -105,6 +110,8 @@ extension EntryFrame {
         hasMore || isDeleted || edited != nil || data != nil || kind == .edit || hasNewerFields
     }
 
+    /// Empty fields are usually omitted. This writes those that an edit clears, so that clients can
+    /// tell them from the fields that the edit leaves alone.
     func writeEmptiedFields(into json: inout JSONWriter) {
         if editedFields.contains(.mentions), mentions.isEmpty { json.emptyList("mentions") }
         if editedFields.contains(.mentionsAll), !mentionsAll { json.member("mention_all", false) }
@@ -120,6 +127,7 @@ extension EntryFrame {
         time = try fields.time("time")
         from = try fields.identifier("from")
         let known = EntryKind(rawValue: try fields.text("kind"))
+        // A kind from a later release appears as a `settings` entry that changes nothing.
         kind = known ?? .settings
         hasUnknownKind = known == nil
         digest = try fields.require("digest", try fields.optionalHexNumber("digest"))
@@ -194,6 +202,8 @@ extension JSONWriter {
     public mutating func value(_ entry: PlainEntry) {
         raw { writer in
             writer.write(UInt8(ascii: "{"))
+            // The "tail" is the JSON object without its opening brace. `writeTail` refuses a text
+            // that is long or needs escapes, and the slower `EntryFrame` then writes it.
             guard !entry.writeTail(into: &writer) else { return }
             var frame = EntryFrame(
                 chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time,
@@ -209,14 +219,16 @@ extension JSONWriter {
         endObject()
     }
 
-    /// The entry as a list has it: a large one as its preview.
+    /// Writes the entry for a list. A large entry is replaced by its preview, which has only the
+    /// beginning of the text.
     mutating func shortened(_ entry: EntryFrame) {
         // Only short `data` is included. Every two bytes of it can be a JSON value, and the
         // client's parser accepts only so many values in one answer.
         guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
             return value(entry.preview())
         }
-        // Escapes make a text six times as long at most.
+        // Most entries are certainly small enough, and need not be encoded twice to find their
+        // size. Escapes make a text six times as long at most.
         let isSmall =
             entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
         value(

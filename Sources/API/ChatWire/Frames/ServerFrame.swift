@@ -4,11 +4,15 @@ import ChatTypes
 
 /// A frame that the server sends over a WebSocket: one JSON object, with `op` first, then `push` if
 /// it has one.
+///
+/// Each session numbers the frames with entries, gaps and changes 1, 2, 3, ... in `push`. The
+/// client acknowledges these numbers, and can resume from one after a lost connection.
 public enum ServerFrame: Hashable, Sendable {
     case welcome(Welcome)
     case ok(id: FrameID?, Answer)
     case error(id: FrameID?, ErrorReport)
-    /// Servers write pushed entries by `EntryFrame.write(push:tail:into:)`.
+    /// A server does not make this case. It encodes the entry once for all sessions, and puts each
+    /// session's number in front with `EntryFrame.write(push:tail:into:)`.
     case entry(push: UInt64, EntryFrame)
     /// The chat has entries up to `head` that were not pushed. The client fetches them.
     case gap(push: UInt64, chat: ChatID, head: SequenceNumber)
@@ -16,6 +20,7 @@ public enum ServerFrame: Hashable, Sendable {
     case receipt(Receipt)
     case presence([Presence])
     case typing(chat: ChatID, user: UserID, isOn: Bool)
+    /// App-defined data from another device. It is not stored.
     case signal(Signal, from: UserID, device: DeviceID)
     /// Something has happened to the user's account, through another log-in or the operator.
     case account(AccountEvent)
@@ -29,12 +34,13 @@ public enum ServerFrame: Hashable, Sendable {
         case sent(SendReceipt)
         case page(EntryPage)
         case conversations(ConversationPage)
-        /// The answer to a `call`. `body` is a JSON document.
+        /// The answer to a `call`, the frame that carries a request of the HTTP API. `body` is a
+        /// JSON document.
         case called(status: Int, body: Bytes?)
         case nothing
     }
 
-    /// The number of a push.
+    /// The frame's number in its session; nil for frames that are not numbered.
     public var push: UInt64? {
         switch self {
         case .entry(let push, _), .gap(let push, _, _), .change(let push, _): push
@@ -57,17 +63,18 @@ public struct Welcome: Hashable, Sendable {
     public var time: WallTime
     public var heartbeatMilliseconds = 30_000
     public var isResumed = false
-    /// For the next `sync`. Opaque to clients.
+    /// The client passes it to its next `sync`, to get what has changed since. Opaque to clients.
     public var cursor: Bytes
     /// Whether something has changed since the cursor of the `hello`; nil if that had none.
     public var isBehind: Bool?
     public var limits = ClientLimits()
     /// The version of the node's program.
     public var version: String?
-    /// Addresses of other nodes.
+    /// The URLs of other nodes, for when this one cannot be reached.
     public var others: [String] = []
-    /// The one-time key packages that the device has left. Nil if it has never stored any, or if
-    /// the node has not looked up the changes since a cursor in the `hello`.
+    /// How many one-time key packages of MLS the device has left, with which others add it to
+    /// sealed chats. Nil if it has never stored any, or if the node has not looked them up. It does
+    /// that only for a new session whose `hello` has a cursor.
     public var keyPackagesCount: Int?
 
     public init(
@@ -106,22 +113,25 @@ public struct ClientLimits: Hashable, Sendable {
 public struct ConversationChange: Hashable, Sendable {
     public enum Change: String, CaseIterable, Sendable {
         case added, removed, read
-        /// Only `mutedUntil` has changed.
+        /// Of the user's settings for the chat, only `mutedUntil` has changed.
         case muted
         case settings
     }
 
     public var chat: ChatID
     public var change: Change
-    /// With `read`.
+    /// For the change `read`: the user's new read position.
     public var read: SequenceNumber?
-    /// With `read`: the unread messages at this point, and the mentions among them. Nil after an
-    /// interruption.
+    /// For the change `read`: the unread messages at this point, and in `mentions` the mentions
+    /// among them. Nil if the change is reported late, after an interruption.
     public var unread: UInt64?
     public var mentions: UInt64?
-    /// The next counts come with `unread`, and mean what they do in `ConversationHead`.
+    /// The unread replies in threads at or before `read`, and in `repliesMentions` the mentions
+    /// among them. They come only together with `unread`. Add them to `unread` and `mentions` for
+    /// the totals.
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
+    /// Whether more may be unread than the counts say.
     public var hasMoreUnread = false
     /// The first message of a thread that has new replies for the user, or in which the user has
     /// read.
@@ -130,7 +140,7 @@ public struct ConversationChange: Hashable, Sendable {
     public var threadRead: SequenceNumber?
     /// The user's state in `thread`.
     public var threadState: ThreadState?
-    /// With `muted` and `settings`.
+    /// For the changes `muted` and `settings`: the user's own settings for the chat.
     public var settings: ConversationSettings?
 
     public init(
@@ -168,6 +178,8 @@ public struct Receipt: Hashable, Sendable {
 /// The server asks the client to connect again, here or at `url`.
 public struct Goaway: Hashable, Sendable {
     public enum Reason: String, CaseIterable, Sendable {
+        /// With `ring`, another node is now the user's home node. With `restart`, this node is
+        /// stopping. Nodes do not send `drain`.
         case drain, ring, restart
     }
 
@@ -185,17 +197,21 @@ public struct Goaway: Hashable, Sendable {
 
 /// Why a WebSocket was closed.
 public enum ClientCloseCode: UInt16, CaseIterable, Sendable {
+    /// The node restarts, or is not ready.
     case restart = 4000
+    /// No `hello` has arrived in time.
     case noHello = 4001
-    /// Do not send the frame again.
+    /// A frame was not JSON, or `hello` was missing or invalid. Do not send the frame again.
     case badFrame = 4002
     case authenticationFailed = 4003
+    /// The session was resumed on another connection.
     case sessionReplaced = 4004
-    /// Connect without `resume`.
+    /// The field `resume` of the `hello` is malformed. Connect without it.
     case resumeLost = 4005
-    /// Connect and sync.
+    /// The client has read too slowly. Connect again, and call `sync`.
     case tooSlow = 4006
     case rateLimited = 4007
+    /// Another node is the user's home node.
     case wrongNode = 4008
     case accountDisabled = 4009
 }

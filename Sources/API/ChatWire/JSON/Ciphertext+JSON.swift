@@ -1,12 +1,16 @@
 public import Base
 import ChatTypes
 
-/// The members `sealed`, `epoch`, `welcomes`, `group_info`, `in_epoch` and `proposal` of a message.
+/// The JSON of a message in an end-to-end encrypted chat: the members `sealed`, which is the
+/// ciphertext, `epoch`, `welcomes`, `group_info`, `in_epoch` and `proposal`.
+///
+/// Commits, proposals, epochs, welcomes and GroupInfos are those of MLS (RFC 9420) here. A message
+/// with `epoch` is an MLS commit.
 extension Ciphertext {
     /// The `type` of entries with a ciphertext. Clients without MLS show that they cannot read it.
     public static let entryType: Bytes = Bytes("sealed")
 
-    /// Nil without `sealed`.
+    /// Nil if the message has no member `sealed`.
     init?(_ fields: Fields) throws(ErrorReport) {
         let epoch = try fields.optionalNumber("epoch")
         guard epoch != nil || fields.optional("welcomes") == nil else {
@@ -17,7 +21,7 @@ extension Ciphertext {
             guard epoch == nil else { throw .invalidField("epoch", "needs sealed") }
             return nil
         }
-        let rule = "cannot stand beside sealed; encrypt it with the message"
+        let rule = "cannot be given with sealed; encrypt it with the message"
         if try fields.optionalBytes("text")?.isEmpty == false { throw .invalidField("text", rule) }
         if fields.optional("data") != nil { throw .invalidField("data", rule) }
         if fields.optional("type") != nil { throw .invalidField("type", rule) }
@@ -28,6 +32,7 @@ extension Ciphertext {
         try checkCombination()
     }
 
+    /// Refuses members that do not belong together, and a commit that is too large in all.
     private func checkCombination() throws(ErrorReport) {
         guard epoch != nil else {
             if groupInfo != nil {
@@ -36,7 +41,7 @@ extension Ciphertext {
             if isProposal, inEpoch == nil { throw .invalidField("proposal", "needs in_epoch") }
             return
         }
-        let rule = "cannot stand beside epoch, which makes a commit"
+        let rule = "cannot be given with epoch, which marks an MLS commit"
         if isProposal { throw .invalidField("proposal", rule) }
         if inEpoch != nil { throw .invalidField("in_epoch", rule) }
         let count = welcomes.reduce(bytes.count + (groupInfo?.count ?? 0)) { $0 + $1.bytes.count }
@@ -123,7 +128,8 @@ extension WelcomesAnswer: JSONBody {
 
 /// The answer to `GET /v1/chats/{id}/group-infos`.
 public struct GroupInfosAnswer: Hashable, Sendable {
-    /// The newest first.
+    /// The newest first. This answer has the same fields for a GroupInfo as `WelcomesAnswer` has
+    /// for a welcome, so it uses the same type.
     public var groupInfos: [ReceivedWelcome]
 
     public init(groupInfos: [ReceivedWelcome]) { self.groupInfos = groupInfos }

@@ -1,6 +1,7 @@
 import Base
 
-// Ids are strings in JSON; positions and times are numbers.
+// Writes the values of the client protocol. Ids are strings in JSON; `seq` numbers and times are
+// numbers.
 extension JSONWriter {
     mutating func member(_ key: StaticString, _ id: some Identifier) {
         self.key(key)
@@ -66,7 +67,8 @@ extension JSONWriter {
 }
 
 extension JSONWriter {
-    /// The last members of a page: the cursor of the next page, and whether there is none.
+    /// Writes the last members of a page: the `cursor` of the next page, and `done`, which is true
+    /// if there is no next page.
     mutating func endPage(cursor: String?) {
         member("cursor", ifAny: cursor)
         member("done", cursor == nil)

@@ -2,8 +2,15 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Makes a change whose proof is accepted, and ends the log-ins and codes that must not outlast it.
-
+// Makes a change to an account's password, address, second factor or outside identities, after the
+// caller's proof (such as the password) is accepted. It also ends the log-ins and mailed codes that
+// must not outlast the change.
+//
+// An outside identity is a user's id at an app's server or at an identity provider. It logs in with
+// a signed token, an assertion.
+//
+// A `mark` identifies the password's hash, and `codesEnded` is a counter whose rise invalidates all
+// mailed codes. A change carries the values that the node has checked, which must still be current.
 extension AccountGuard {
     /// Makes the change, and returns nil unless it is refused.
     ///
@@ -30,6 +37,7 @@ extension AccountGuard {
             return isValid ? resetPassword(new) : .access(.codeEnded)
         case .removePassword:
             guard !hash.isEmpty else { return nil }
+            // Without the password, the user needs an outside identity to log in.
             guard !waysIn(for: caller).isEmpty else { return .access(.obstacle(.lastWayToLogIn)) }
             replacePassword(with: Bytes(), keeping: own)
         case .setEmail(let text): return setEmail(text, by: caller)
@@ -47,7 +55,8 @@ extension AccountGuard {
     }
 
     /// Passes the change on to the state machine. If the operator or a server key locks a user out,
-    /// the user's mailed codes and earlier assertions become invalid too.
+    /// for example by disabling the account, the user's mailed codes and earlier assertions become
+    /// invalid too.
     private mutating func pass(_ change: AccountCommand.Change, from caller: Caller)
         -> MembershipRefusal?
     {

@@ -2,9 +2,13 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Outside identities: logging in with one, and linking more of them to an account.
-
+// Logs in with an outside identity, and links further identities to an account.
+//
+// An outside identity is the user's id at an app's server or at an issuer, such as an OpenID
+// Connect provider. These vouch for the user with an assertion, which is a signed token.
+// `announce` tells the user's other log-ins, hooks and the user's e-mail address of a change.
 extension AccountGuard {
+    /// The identity that has created the account, if any, and then those that were linked later.
     private var identities: [OutsideIdentity] { access.identities(after: app.external) }
 
     /// The identities with which the user can be expected to log in. An id that an import gave
@@ -12,6 +16,8 @@ extension AccountGuard {
     /// server keys and the operator all identities count, since they know which of their ids work.
     func waysIn(for caller: Caller) -> [OutsideIdentity] {
         identities.filter {
+            // `firstIssuer` is set by a log-in with the identity that has created the account. An
+            // identity that was linked later, or that belongs to an issuer, is not from an import.
             caller == .trusted || access.firstIssuer != nil || $0.linked != nil || $0.isIssuers
         }
     }
@@ -32,6 +38,7 @@ extension AccountGuard {
             let wait = UInt32(clamping: end.milliseconds(since: now))
             return .refused(.access(.tooManyAssertions(milliseconds: wait)))
         }
+        // A retry is accepted only for a short time, and before the log-in's first refresh.
         guard let logIn = devices.logIn(id), logIn.serial == 0,
             now.milliseconds(since: logIn.began) <= AccessBounds.repeatedAssertionMilliseconds
         else { return .refused(.access(.assertionUsed)) }
@@ -55,18 +62,22 @@ extension AccountGuard {
 
     /// An app owns the profiles of its users. An issuer, such as an OpenID Connect provider, only
     /// suggests a name and a picture, which do not replace those that the user has chosen.
+    ///
+    /// - Parameter isFirst: whether the assertion is for the identity that has created the account.
     private mutating func takeProfile(of asserted: AssertedUser, isFirst: Bool) {
         var (name, avatar) = (asserted.user.profile.displayName, asserted.user.avatar)
         if !asserted.issuer.isEmpty {
-            let last = access.assertedName
+            let lastAssertedHash = access.assertedName
             if let name { access.assertedName = XXH64.hash(Bytes(name)) }
             // Earlier releases accepted an e-mail address as the display name, where everybody
             // could read it. Such a name is replaced or removed.
-            if last == nil, isFirst, EmailAddress(displayName) != nil {
+            if lastAssertedHash == nil, isFirst, EmailAddress(displayName) != nil {
                 name = name ?? ""
-            } else if !displayName.isEmpty, last != XXH64.hash(Bytes(displayName)) {
+            } else if !displayName.isEmpty, lastAssertedHash != XXH64.hash(Bytes(displayName)) {
+                // The name is not the one that an issuer gave last, so the user has chosen it.
                 name = nil
             }
+            // A picture that is no web address is an upload, which the user has chosen.
             if !app.avatar.isEmpty, !app.avatar.array.starts(with: "https://".utf8) { avatar = nil }
         }
         if let name { displayName = name }
@@ -76,6 +87,10 @@ extension AccountGuard {
     // MARK: Linking
 
     /// Links an identity to the account. The caller has made sure that no other account has it.
+    ///
+    /// - Parameters:
+    ///   - same: an identity of the account that stands for the same person, if there is one.
+    ///   - own: the caller's log-in; nil for a server key or the operator.
     mutating func link(_ external: Bytes, of issuer: String, sameAs same: Bytes?, by own: LogInID?)
         -> MembershipRefusal?
     {
@@ -104,6 +119,7 @@ extension AccountGuard {
         guard identity.isUsersOwn || caller == .trusted else {
             return .access(.obstacle(.appsIdentity))
         }
+        // An account without a password must keep another identity to log in with.
         guard !hash.isEmpty || waysIn(for: caller).contains(where: { $0 != identity }) else {
             return .access(.obstacle(.lastWayToLogIn))
         }
@@ -121,8 +137,9 @@ extension AssertedUser {
     }
 
     /// Whether the assertion was issued before `end`, when the user's log-ins were ended. It
-    /// compares whole seconds, as `iat` has no more. An `end` far in the future comes from a wrong
-    /// clock and is ignored, or it would lock the user out until that time.
+    /// compares whole seconds, because the token's time of issue (`iat`) has no fractions. An `end`
+    /// far in the future comes from a wrong clock and is ignored, or it would lock the user out
+    /// until that time.
     func isTooOld(for end: WallTime?, at now: WallTime) -> Bool {
         guard let issued, let end, end.milliseconds(since: now) < AccessBounds.freshMilliseconds
         else { return false }

@@ -11,6 +11,7 @@ internal import Settings
 /// For anything else, such as removing devices, it returns directives.
 struct AccountGuard: Sendable {
     enum Directive: Sendable {
+        /// Tells the user's connected log-ins of the event.
         case tell(AccountEvent, except: LogInID?)
         // Each of the following directives revokes tokens, and its result becomes the command's
         // reply.
@@ -26,35 +27,41 @@ struct AccountGuard: Sendable {
     private let isDisabled: Bool
 
     var access: AccountAccess
+    /// The password's hash.
     var hash: Bytes
     var email: String
     var displayName: String
-    /// `app.external` is the identity that has created the account, if that is still linked.
+    /// `app.external` is the user's id at the app or identity provider that has created the
+    /// account, if that id is still linked.
     var app: AppProfile
 
     var directives: [Directive] = []
+    /// What hooks and the user's mailbox are to be told.
     private(set) var notice: AccountNotice?
 
     init(of user: UserID, _ state: UserState, _ app: AppProfile, at now: WallTime) {
         (self.user, devices, self.now) = (user, state.devices, now)
         (name, isDisabled) = (state.name, state.isDisabled)
         // An account that has had no `AccessCommand` uses its `email` as the recovery address, as
-        // formats before 4 did.
+        // formats before 4 did. The address is `vouched`: it gets reset codes without a
+        // confirmation.
         access = state.access ?? AccountAccess(recovery: RecoveryAddress(state.email, .vouched))
         (hash, email, displayName, self.app) = (state.hash, state.email, state.displayName, app)
     }
 
     // MARK: Log-ins
 
-    /// Returns `recorded` if the log-in may begin. The operator needs no second factor.
+    /// Checks a log-in with a password, and returns `recorded` if it may begin. The node has
+    /// verified the password, and `proof.mark` identifies the hash that it used, which must still
+    /// be the account's. The operator needs no second factor.
     mutating func admit(_ proof: PasswordProof, isOperator: Bool) -> MembershipReply {
         guard !isDisabled else { return .refused(.disabled) }
         guard proof.mark == PasswordMark(hash) else { return .refused(.wrongPassword) }
         return (isOperator ? nil : refusal(of: proof.code)).map { .refused($0) } ?? .recorded
     }
 
-    /// Returns `recorded` if the log-in may begin, and `opened` for a retry that gets the log-in of
-    /// its first attempt.
+    /// Checks a log-in with an assertion, a signed token that names the user. Returns `recorded` if
+    /// the log-in may begin, and `opened` for a retry that gets the log-in of its first attempt.
     func admit(_ asserted: AssertedUser) -> MembershipReply {
         guard !isDisabled else { return .refused(.disabled) }
         guard !asserted.isTooOld(for: access.assertionsEnded, at: now) else {
@@ -95,7 +102,8 @@ struct AccountGuard: Sendable {
         return apply(change, by: caller)
     }
 
-    /// Nil if the caller has proof. This uses up the caller's one-time code, if it is needed.
+    /// Nil if the caller needs no proof (a `trusted` one, such as the operator) or has it. This
+    /// uses up the caller's one-time code, if it is needed.
     mutating func refusalOfProof(from caller: Caller) -> MembershipRefusal? {
         guard let id = caller.logIn, devices.logIn(id)?.isFresh(at: now) != true else { return nil }
         if isPlanted(.refreshedLogInIsProof), caller.proof == nil { return nil }
@@ -132,6 +140,7 @@ extension AccountCommand.Change {
 }
 
 extension AccessChange {
+    /// `isStrict` is the setting `accounts.strict`, with which more changes need proof.
     fileprivate func needsProof(from caller: Caller) -> Bool {
         guard case .logIn(let own, _, let isStrict) = caller else { return false }
         switch self {
@@ -148,6 +157,7 @@ extension AccessChange {
         }
     }
 
+    /// Whether the change prepares a new means of logging in or of recovering the account.
     fileprivate var addsWayIn: Bool {
         switch self {
         case .confirmEmail, .beginFactor, .link: true

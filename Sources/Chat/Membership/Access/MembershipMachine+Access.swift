@@ -1,8 +1,12 @@
 internal import Base
 internal import MembershipWire
 
-// Finds the account of an `AccessCommand`, and carries out what its `AccountGuard` decides.
-
+// Runs the commands that log in to an account, or change who can log in. The account's
+// `AccountGuard` checks each command, and the code here carries out what it decides.
+//
+// An identity is a user's id at an app or an identity provider, and an assertion is a signed token
+// with which that identity logs in. An `index` is a user's position in `users`. `living` returns
+// that position, or nil after a deletion.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: AccessCommand, into effects: inout [MembershipEffect]
@@ -23,6 +27,7 @@ extension MembershipMachine {
             }
         case .assertion(let asserted, let device, let terms):
             guard asserted.isWithinBounds else { return .refused(.undecodable) }
+            // An assertion from before an account's deletion must not create a new account.
             let key = UniqueKey(.externalUser, asserted.user.external)
             guard
                 owner(of: key) != nil
@@ -37,12 +42,14 @@ extension MembershipMachine {
             return living(user).map { refresh($0, use, terms, into: &effects) }
                 ?? .refused(.notFound)
         case .change(let user, let change, let caller):
+            // The identity or address that the account gains must not belong to another user.
             if let key = change.uniqueKey {
                 guard owner(of: key) ?? user.rawValue == user.rawValue else {
                     return .refused(.nameTaken)
                 }
                 guard holds(user) else { return .partition(.referred(Referral(id: user.rawValue))) }
             }
+            // Only an erasure also applies to a deleted account.
             guard let index = change == .account(.erase) ? index(of: user) : living(user) else {
                 return .refused(.notFound)
             }
@@ -52,6 +59,8 @@ extension MembershipMachine {
         }
     }
 
+    /// Opens a log-in if `admit` returns `recorded`, the reply for plain success. Any other reply
+    /// of `admit` is returned as it is.
     private mutating func logIn(
         _ user: UserID, on device: DeviceID?, _ terms: LogInTerms,
         using asserted: AssertedUser? = nil, into effects: inout [MembershipEffect],
@@ -66,13 +75,15 @@ extension MembershipMachine {
         }
         return decide(for: index, into: &effects) { account in
             if let asserted { account.use(asserted, for: opened.id) }
-            // Apps log in with an assertion at each start, so that is announced only for a new
-            // device.
+            // Tell the user of the new log-in. Apps log in with an assertion at each start, so such
+            // a log-in is announced only on a new device.
             if asserted == nil || !isKnown { account.announce(opened) }
             return .opened(opened)
         }
     }
 
+    /// Runs `body` with a guard for the account, stores what it has changed, and carries out its
+    /// directives.
     private mutating func decide(
         for index: Int, into effects: inout [MembershipEffect],
         _ body: (inout AccountGuard) -> MembershipReply
@@ -101,8 +112,8 @@ extension MembershipMachine {
     }
 
     /// Every change of an `AccountAccess` goes through here, which keeps `accessOwners` up to date.
-    /// It releases the identities and the address that the account loses. Those that it gains were
-    /// reserved before the command ran.
+    /// An identity or a confirmed address can belong to only one account. So those that the account
+    /// loses are released for others, and those that it gains were reserved before the command ran.
     private mutating func store(_ access: AccountAccess?, of index: Int) {
         let (before, after) = (users[index].access?.keys ?? [], access?.keys ?? [])
         users[index].access = access
@@ -129,6 +140,7 @@ extension MembershipMachine {
                 into: &effects)
         }
         store(nil, of: index)
+        // Stored replies may contain security notices with the user's name and addresses.
         trails.dropNotices(of: user)
     }
 }

@@ -1,7 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// How the answers to queries show one account.
+// How the answers to queries show one account. `apps` has the fields that are stored outside of
+// `UserState`, such as the avatar and the external id.
 
 extension Account {
     init(_ user: UserID, _ state: UserState, _ apps: AppState) {
@@ -56,6 +57,7 @@ extension PartitionID {
     /// the work and returns all partitions.
     static func all(of chats: [ChatID]) -> [PartitionID] {
         guard chats.count < Limits.partitionsCount else { return everyPartition }
+        // A bit set with one bit for each partition.
         var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)
         for chat in chats {
             let partition = Int(PartitionID.of(chat: chat).rawValue)
@@ -80,6 +82,8 @@ extension UserState {
         var revocation = Revocation(
             user: user, index: revoked.index, newestDevice: newestDevice, valid: devices.valid,
             isDisabled: isDisabled || isDeleted, lastIssued: revoked.lastIssued)
+        // For each device, `valid` says that all log-ins from a certain one on are valid. `living`
+        // adds the older log-ins that have not ended.
         revocation.living = devices.living
         return revocation
     }

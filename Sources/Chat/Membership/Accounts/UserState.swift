@@ -4,7 +4,8 @@ internal import MembershipWire
 /// One account with its devices, its chat list and everything else that belongs to one user.
 @dynamicMemberLookup
 struct UserState: Sendable {
-    /// The answer to a creation with an `Idempotency-Key`.
+    /// The answer to a request that has created a group chat with an `Idempotency-Key`. A retry
+    /// with the same key gets this answer again.
     struct Creation: Sendable {
         let key: Bytes
         let time: WallTime
@@ -13,16 +14,18 @@ struct UserState: Sendable {
         let isNew: Bool
     }
 
-    /// When tokens of the user were revoked last.
+    /// The latest revocation of the user's tokens.
     struct Revoked: Hashable, Sendable {
         let index: LogIndex
-        /// The value of `MembershipMachine.accountsAge` at the revocation.
+        /// The value of `MembershipMachine.accountsAge`, the clock by which revocations expire, at
+        /// the revocation.
         let at: UInt64
+        /// No revoked token was issued after this time.
         let lastIssued: WallTime
     }
 
     var name: String
-    /// Change it with `setDisplayName`, which keeps `NameIndex` complete.
+    /// Change it with `setDisplayName`, which also updates the index for searching users by name.
     var displayName: String
     var email: String
 
@@ -32,21 +35,23 @@ struct UserState: Sendable {
     var isDeleted = false
     /// Whether the user sends and gets `read` receipts.
     var sharesReads = true
-    /// See `LastSeen`.
+    /// When the user was last connected, in minutes since 1970; 0 if it is not known.
     var lastSeenMinute: UInt32 = 0
     var devices = DeviceList()
-    /// Only an `AccountGuard` changes it.
+    /// The recovery address, the second factor and linked identities. Only an `AccountGuard`
+    /// changes it.
     @OnHeap var access: AccountAccess?
-    /// An array of one element, for its copy-on-write: all users share the same value until they
-    /// change it.
+    /// The rarely used fields, which the subscript below exposes as if they were this type's own.
+    /// It is an array of one element, for its copy-on-write: all users share the same value until
+    /// they change it.
     private var extras = UserExtras.unused
-    /// Ascending.
+    /// The user's chat list, ascending.
     private(set) var chats: [ChatID] = []
     /// The user's direct chats that other membership groups store, by their other member.
     var directsElsewhere = DirectChats()
     /// How often `chats` has changed.
     private(set) var position: UInt64 = 0
-    /// In order of time.
+    /// The chats that the user has created with an idempotency key, in order of time.
     private(set) var creations: [Creation] = []
 
     init(name: String, displayName: String, email: String, hash: Bytes) {
@@ -61,7 +66,8 @@ struct UserState: Sendable {
         @inline(__always) _modify { yield &extras[0][keyPath: part] }
     }
 
-    /// Removes everything but the name and the direct chats. The devices are gone already.
+    /// Marks the account as deleted, and clears its personal data. The name and the direct chats
+    /// stay. The caller has removed the devices already.
     mutating func erase() {
         isDeleted = true
         displayName = ""
@@ -94,11 +100,14 @@ struct UserState: Sendable {
         position &+= 1
     }
 
+    /// Whether the chat is in the user's chat list.
     func isListed(_ chat: ChatID) -> Bool {
         let index = chats.lowerBound(of: chat)
         return index < chats.count && chats[index] == chat
     }
 
+    /// Whether the chat counts towards no limit, because its other member or the sender of its chat
+    /// request is a deleted account.
     func isExempt(_ chat: ChatID) -> Bool {
         let index = self.exemptChats.lowerBound(of: chat)
         return index < self.exemptChats.count && self.exemptChats[index] == chat
@@ -117,8 +126,9 @@ struct UserState: Sendable {
     }
 
     /// Whether operations on all of the user's chats leave this chat out. Exempt chats, those with
-    /// deleted accounts, can make the list longer than the limit. Commands and answers would then
-    /// grow too large, so these chats are skipped.
+    /// deleted accounts, can make the list longer than the most chats that a user may have.
+    /// Commands and answers would then grow too large, so the exempt chats of such a list are
+    /// skipped.
     func skips(_ chat: ChatID) -> Bool {
         chats.count > MembershipBounds.chatsMaximum && isExempt(chat)
     }
@@ -126,7 +136,7 @@ struct UserState: Sendable {
     /// The user's chats, without those for which `skips` is true, ascending.
     var boundedChats: [ChatID] { self.exemptChats.isEmpty ? chats : chats.filter { !skips($0) } }
 
-    /// The chat requests that count towards the `RequestBound`s.
+    /// The chat requests that count towards the limits of open requests (`RequestBound`).
     var openRequests: [ChatRequest] {
         self.settings.compactMap { chat, settings in
             settings.request?.isDeclined == false && !isExempt(chat) ? settings.request : nil
@@ -169,6 +179,7 @@ extension UserState {
     }
 
     private func encodeRest(into writer: inout ByteWriter) {
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: extras[0].privacy == UserPrivacy() ? nil : extras[0].privacy)
         writer.write(isDisabled)
         writer.write(addition: extras[0].keyPackages)
@@ -223,8 +234,10 @@ extension UserState {
         if let keyPackages { extras[0].keyPackages = keyPackages }
     }
 
-    /// Writes what only a group with some of the partitions stores. A group with all partitions
-    /// derives the chat list from its chats, and does not need the rest.
+    /// Writes the fields that are needed only if there are several membership groups. A single
+    /// group has all chats, and derives the chat list from them. It needs neither
+    /// `directsElsewhere` nor `pushTicket`, the log index at which a device's push token was
+    /// registered.
     func encodeCopies(into writer: inout ByteWriter) {
         writer.write(chats, directsElsewhere)
         for place in devices.all.indices {

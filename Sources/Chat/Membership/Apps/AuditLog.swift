@@ -2,14 +2,17 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// The latest audit entries of each kind of actor.
+/// The record of what operators, server keys and moderators have done. It keeps the latest entries
+/// of each of these kinds of actor.
 struct AuditLog: Sendable {
     /// One list for each kind of actor, indexed by its raw value, and ascending by number. A list
     /// may exceed the limit for a while, and only `latest` is shown. Old entries are removed in
     /// bulk, because each removal shifts the whole array.
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
+    /// The number of the newest entry.
     private(set) var count: UInt64 = 0
-    /// The last batch of each node, without its entries.
+    /// Each node proposes its entries in numbered batches. This is each node's last batch, without
+    /// its entries, by which a retry is recognised.
     private var batches: SortedMap<NodeID, AuditBatch> = SortedMap()
 
     init() {}
@@ -35,8 +38,9 @@ struct AuditLog: Sendable {
         }
     }
 
-    /// After a restore or a recovery, moves the numbers of new entries above `number`. It also
-    /// forgets the last batches, because restored nodes use the same incarnation numbers again.
+    /// After a restore or a recovery, moves the numbers of new entries above `number`, so that they
+    /// do not reuse those of lost entries. It also forgets the last batches, because restored nodes
+    /// use the same incarnation numbers again.
     mutating func skip(to number: UInt64) {
         count = max(count, number)
         batches = SortedMap()

@@ -2,7 +2,11 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Commands and queries of apps; accounts and chats under the app's own ids.
+// Commands and queries of apps' servers. An app can name a user or a chat by an id of its own, the
+// external id. An assertion is a signed token with which such a user logs in.
+//
+// Each external id hashes to a partition. `decides` says whether that partition is in this
+// membership group.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: AppCommand, into effects: inout [MembershipEffect]
@@ -92,7 +96,8 @@ extension MembershipMachine {
         }
     }
 
-    /// The index in `users` of the account that has a name like `~17`.
+    /// The index in `users` of the account that has a name like `~17`. An account without a name of
+    /// its own is called `~` and its id.
     func index(unnamed name: String) -> Int? {
         guard let index = AppState.user(named: name).flatMap(index(of:)),
             users[index].name.utf8.elementsEqual(name.utf8)
@@ -102,6 +107,8 @@ extension MembershipMachine {
 
     // MARK: Accounts
 
+    /// Logs in the user that an assertion names. It creates the account if there is none, and takes
+    /// the profile from the assertion.
     private mutating func logIn(
         _ asserted: AppUser, on device: DeviceID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -120,6 +127,8 @@ extension MembershipMachine {
                 revokedAt: opened.revokedAt))
     }
 
+    /// Creates an account with this external id, or returns the one that has it. `name` and the
+    /// password's `hash` are both empty for an account without a password.
     mutating func create(_ new: AppUser, name: String, hash: Bytes) -> MembershipReply {
         guard Self.isValid(external: new.external) else {
             return .refused(.invalidField("external"))
@@ -177,8 +186,11 @@ extension MembershipMachine {
         guard let known = apps.externalChats.id(of: external), let index = index(of: known) else {
             return name(createUnnamed(new, into: &effects), external)
         }
+        // A chat has this external id already. It is returned, unless it has no members and the
+        // command asks to replace such a chat.
         guard chats[index].members.isEmpty, let group = new.replacement else {
             let isSame = chats[index].isSealed == (new.plain.creation?.isSealed ?? false)
+            // The reply waits until the message group has applied version 1, the chat's creation.
             return isSame
                 ? chats[index].reply(version: 1, isNew: false) : .refused(.invalidField("sealed"))
         }
@@ -187,10 +199,12 @@ extension MembershipMachine {
         let reply = createGroup(group, for: new, into: &effects)
         guard case .pending(let chat, _, _) = reply else { return reply }
         apps.retireExternalID(of: known)
+        // Tell the external id's partition, by a cross-partition command.
         enqueue(.move(UniqueKey(.externalChat, external), from: known, to: chat))
         return name(reply, external)
     }
 
+    /// Creates or finds the chat, without giving it an external id.
     private mutating func createUnnamed(
         _ new: AppChat, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

@@ -2,6 +2,13 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
+// Creates direct chats and group chats. In this file, `asking` says whether the new chat is a chat
+// request to members who are not the actor's friends.
+//
+// With several membership groups, a command may be "referred": redirected to the partition that
+// must go on with it. `context.referral` is set if that has happened, and the reply `again` tells
+// the caller to start anew. `holds` says whether this group stores a user or chat, and `isDivided`
+// whether there are other membership groups.
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.
     ///
@@ -23,6 +30,8 @@ extension MembershipMachine {
         chat.addMember(pair.smaller, role: .member)
         chat.addMember(pair.larger, role: .member)
         guard isLiving(other) else { return .refused(.notFound) }
+        // If another membership group stores one of the two accounts, the command carries what was
+        // read from that account earlier. Its user may have blocked the other one since.
         guard !mayMissBlock(in: pair) else { return .partition(.again) }
         // The blocker cannot start a chat either, because the blocked user could write in it before
         // the right to write is withdrawn.
@@ -43,8 +52,9 @@ extension MembershipMachine {
     mutating func replyElsewhere(about pair: DirectPair) -> MembershipReply? {
         guard isDivided else { return nil }
         if let chat = context.referral?.id.map(ChatID.init(rawValue:)), !holds(pair.smaller) {
-            // The pair's partition has sent the call here, but a recovery has lost the chat. Tell
-            // that partition to forget it.
+            // The partition of the user with the smaller id records the pair's direct chat, and has
+            // sent the call here. But a recovery has lost the chat, so tell that partition to
+            // forget it.
             enqueue(.unlist(chat, for: pair.smaller))
             return .partition(.again)
         }
@@ -53,8 +63,8 @@ extension MembershipMachine {
         return chat.map { .partition(.referred(Referral(id: $0.rawValue))) }
     }
 
-    /// Creates a group chat, or returns the one that an earlier attempt created or that `reuses`
-    /// finds.
+    /// Creates a group chat, or returns the one that an earlier attempt created or, with `reuses`,
+    /// an existing one with exactly the same members.
     mutating func createGroup(
         _ group: CreateGroup, for app: AppChat? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
@@ -66,6 +76,7 @@ extension MembershipMachine {
         let members = group.allMembers
         guard members.allSatisfy(isLiving) else { return .refused(.notFound) }
         guard members.count <= limits.chatMembersMaximum else { return .refused(.limitReached) }
+        // Blocks do not stop a server key that manages all chats (`isByKey`).
         guard group.isByKey || !isBlocked(group.actor, byAnyOf: members) else {
             return .refused(.notAllowed)
         }
@@ -103,6 +114,7 @@ extension MembershipMachine {
         return hasRoom ? nil : .refused(.limitReached)
     }
 
+    /// The reply to a creation whose chat `first` was found or made before.
     private func reply(with first: FoundChat, to group: CreateGroup) -> MembershipReply {
         guard holds(first.chat) else { return .partition(.referred(Referral(first))) }
         guard let index = living(first.chat) else { return .refused(.notFound) }
@@ -110,6 +122,7 @@ extension MembershipMachine {
         return chats[index].reply(version: first.version, isNew: first.isNew)
     }
 
+    /// Records which chat to return for a retry with this idempotency key.
     mutating func remember(_ found: FoundChat, under key: Bytes, for user: UserID) {
         guard let index = index(of: user), users[index].creation(under: key) == nil,
             !holds(found.chat) || self.index(of: found.chat) != nil
@@ -162,6 +175,7 @@ extension MembershipMachine {
         guard let smallest = index(of: members[0]) else {
             return .referred(to: .inAccounts(members[0]))
         }
+        // The chat is in the chat list of every member, so the shortest list suffices.
         let own = members.compactMap(index(of:))
         let shortest = own.min { users[$0].chats.count < users[$1].chats.count } ?? smallest
         oldest = group(among: users[shortest].chats, of: members, isSealed: wanted.isSealed).map(
@@ -216,6 +230,8 @@ extension MembershipMachine {
         restores.chats.advance()
         chats.append(chat)
         if let data = app?.storedData { chats[index].extras.settings.data = data }
+        // Put the creation into the outbox, for the chat's message group. `Action.create` has its
+        // own field for `isSealed`, so its settings leave that out.
         var settings = chats[index].extras.settings
         settings.isSealed = false
         let action = MembershipChange.Action.create(
@@ -223,6 +239,7 @@ extension MembershipMachine {
             time: app?.time, isSealed: chat.isSealed,
             settings: settings == GroupSettings() ? nil : settings)
         _ = decide(action, by: actor, in: index, into: &effects)
+        // Add the chat to each member's chat list.
         for member in chat.members {
             let (peer, sender) = (chat.peer(of: member.user), asking ? actor : nil)
             send(.list(chat.chat, for: member.user, peer: peer, sender: sender), into: &effects)

@@ -2,7 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Settings of group chats, silences and bans.
+// Settings of group chats, bans, and silences, which forbid a member to write until some time.
+//
+// An `index` is a chat's position in `chats`. `decide` puts a change into the chat's outbox.
 extension MembershipMachine {
     mutating func change(
         _ command: GroupCommand, into effects: inout [MembershipEffect]
@@ -19,8 +21,9 @@ extension MembershipMachine {
         case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
         case (.edit(let new), _) where new.isOnlyExpiry && maySetExpiry(actor, inDirect: index):
             return edit(index, new, by: actor, into: &effects)
-        // The gateway accepts `data` only from server keys. It belongs to the app, so a block
-        // between the two users does not prevent the change.
+        // A direct chat has no admins, but its `data`, a JSON object that the app's server keeps on
+        // it, may change. The gateway accepts `data` only from server keys, so a block between the
+        // two users does not prevent the change.
         case (.edit(let new), .notAllowed?) where new.isOnlyData && chats[index].kind == .direct:
             return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
@@ -49,14 +52,15 @@ extension MembershipMachine {
     private func maySetExpiry(_ user: UserID, inDirect index: Int) -> Bool {
         let chat = chats[index]
         guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
+        // The flag `unheard` says that the other member does not accept this member's messages.
         return !chat.members.contains {
             ($0.user == user || format.has(.mutualExpiry))
                 && marks(of: $0, in: chat).contains(.unheard)
         }
     }
 
-    /// Values that stay the same add no change to the outbox. The reply names the chat's latest
-    /// change.
+    /// Changes the title or the settings. Values that stay the same add no change to the outbox.
+    /// The reply names the chat's latest change.
     private mutating func edit(
         _ index: Int, _ edit: GroupEdit, by actor: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -97,14 +101,15 @@ extension MembershipMachine {
         if case .refused = reply { return reply }
         if wanted != chats[index].extras.silences[user] {
             chats[index].extras.silences[user] = wanted
-            // A silence becomes an entry of the kind `role`. Setting the role records its version,
-            // which a retry then gets.
+            // The chat's log shows a silence as an entry of the kind `role`. `setRole` stores this
+            // change's version in `roleVersion`, so that the reply to a retry names it too.
             chats[index].setRole(.member, at: member)
             _ = decide(.silence(user, until: end), by: actor.user, in: index, into: &effects)
         }
         return chats[index].reply(version: chats[index].members[member].roleVersion, isNew: false)
     }
 
+    /// Returns whether the chat can store a silence for this user.
     private mutating func makeRoomForSilence(of user: UserID, in index: Int) -> Bool {
         guard chats[index].extras.silences.count >= GroupExtras.silencesMaximum else { return true }
         let (record, now) = (chats[index], applied.time)

@@ -3,6 +3,10 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
+// Adds and removes the members of group chats, and changes their roles.
+//
+// An `index` is a chat's position in `chats`. `decide` puts a change into the chat's outbox. The
+// cross-partition commands `list` and `unlist` add the chat to a member's chat list, and remove it.
 extension MembershipMachine {
     /// How a user who is not a member yet is added: directly, as a chat request, or not at all.
     enum Adding { case atOnce, asking, never }
@@ -47,6 +51,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         switch (chats[index].role(of: actor), role) {
         case (.owner, .member), (.owner, .admin), (.admin, .member): break
+        // Only somebody who is a member already can become the owner.
         case (.owner, .owner): return .refused(.notMember)
         case (.admin, _), (.member, _), (nil, _): return .refused(.notAllowed)
         }
@@ -60,7 +65,8 @@ extension MembershipMachine {
         return admit(joining, to: index, by: actor.user, asking: asking, into: &effects)
     }
 
-    /// Adds a user who may join, if there is room.
+    /// Adds a user who may join, if there is room. With `asking`, the chat becomes a chat request
+    /// to a user who is not the actor's friend.
     mutating func admit(
         _ joining: ChatMember, to index: Int, by actor: UserID, asking: Bool = false,
         into effects: inout [MembershipEffect]
@@ -119,8 +125,8 @@ extension MembershipMachine {
         return remove(at: member, from: index, as: .leave(user), by: actor.user, into: &effects)
     }
 
-    /// Whether the user exists. A member of the chat at `index` certainly does, so a command about
-    /// a member need not ask the user's membership group.
+    /// Whether the user exists. Every member of the chat at `index` does, so a command about a
+    /// member need not ask the membership group that has the member's account.
     func exists(_ user: UserID, besides index: Int) -> Bool {
         exists(user) || chats[index].memberIndex(of: user) != nil
     }
@@ -130,6 +136,8 @@ extension MembershipMachine {
         _ chat: ChatID, as user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         if index(of: chat).flatMap({ chats[$0].memberIndex(of: user) }) == nil {
+            // `removeMember` sends no `unlist` for somebody who is not a member. But the user's
+            // chat list, if another membership group stores it, may still have the chat.
             enqueue(.unlist(chat, for: user))
         }
         return removeMember(user, from: chat, by: ChatActor(user), into: &effects)
@@ -163,9 +171,10 @@ extension MembershipMachine {
     }
 
     /// Ranks a member as the next owner; higher is better. An owner must be able to act, so
-    /// disabled accounts rank lowest, then bots, then silenced members.
+    /// disabled accounts rank lowest, then bots, then members who may not write (silenced ones).
     private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
         guard format.has(.heirsByStanding) else { return 0 }
+        // `marks` are flags of the member's account.
         let (user, marks) = (member.user, marks(of: member, in: chats[index]))
         if marks.contains(.disabled) { return -3 }
         if marks.contains(.bot) { return -2 }

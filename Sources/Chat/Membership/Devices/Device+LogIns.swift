@@ -3,10 +3,15 @@ internal import MembershipWire
 
 // How the log-ins of a device begin, are refreshed and end.
 //
-// Commands from before format 4 have no `LogInTerms`. On a device without a `LogInList`, they
-// follow the old rules, because nodes of earlier releases apply them too. On a device with a list,
-// they use the list. That happens when a node sends such a command before it has heard that the
-// upgrade is finished.
+// Tokens name their log-in by a number, its generation. Since format 4 each log-in has its own
+// generation, and is in the device's `LogInList`. Earlier log-ins share the device's `generation`,
+// and only `chain`, the id of their series of refresh tokens, tells them apart. Within a log-in,
+// each refresh token has the next `serial` number.
+//
+// Commands from before format 4 have no `LogInTerms` (the client's address and the age limit). On a
+// device without a `LogInList`, they follow the old rules, because nodes of earlier releases apply
+// them too. On a device with a list, they use the list. That happens when a node sends such a
+// command before it has heard that the upgrade is finished.
 
 extension Device {
     enum Outcome: Sendable {
@@ -17,11 +22,14 @@ extension Device {
         case ended([UInt32])
     }
 
+    /// - Parameter isNew: whether this log-in has created the device.
     mutating func logIn(isNew: Bool, _ terms: LogInTerms?, at now: WallTime) -> Outcome {
         guard terms != nil || logIns != nil else {
             return .opened(generation: generation, serial: 0, hasEvicted: false)
         }
         var list = isNew ? LogInList(from: 0, hasShared: false) : listedLogIns
+        // A recovery can lose log-ins whose tokens still exist. So that their generations are not
+        // given again, the next generation is at least the present time in seconds since 2020.
         if !isNew { list.catchUp(with: now) }
         var logIn = LogIn(generation: list.next, began: now)
         logIn.authenticated = min(now, terms?.authenticated ?? now)
@@ -97,6 +105,8 @@ extension Device {
     mutating func end(_ generations: [UInt32], at now: WallTime) {
         if generations.contains(generation), hasSharedLogIns { endSharedLogIns() }
         logIns?.all.removeAll { generations.contains($0.generation) }
+        // Generations follow the clock in seconds. Move the next one past the present second, so
+        // that the revocation also covers log-ins that a recovery has lost.
         logIns?.catchUp(with: WallTime(milliseconds: now.milliseconds &+ 1_000))
     }
 

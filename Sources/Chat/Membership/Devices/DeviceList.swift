@@ -37,6 +37,7 @@ struct DeviceList: Sendable {
         move(place)
     }
 
+    /// Moves the device to the end, as the most recently used.
     private mutating func move(_ place: Int) { all.append(all.remove(at: place)) }
 
     mutating func update<Result>(_ place: Int, _ body: (inout Device) -> Result) -> Result {
@@ -58,30 +59,32 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// The generations of the device's log-ins that have not ended. Empty if the user has no such
-    /// device.
+    /// The generations (the numbers by which tokens name a log-in) of the device's log-ins that
+    /// have not ended. Empty if the user has no such device.
     func generations(of device: DeviceID) -> [UInt32] {
         index(of: device).map { all[$0].generations } ?? []
     }
 
+    /// What is needed to issue tokens for this log-in.
     func opened(_ id: LogInID, of user: UserID) -> OpenedLogIn {
         var opened = OpenedLogIn(of: user, id)
         if let logIn = logIn(id) { (opened.serial, opened.ends) = (logIn.serial, logIn.ends) }
         return opened
     }
 
-    /// The user's list of log-ins. The node that asks leaves out those that have ended, by its own
-    /// clock. Log-ins from before format 4 have no times for that, so they are left out here once
-    /// their device has expired.
+    /// The user's list of log-ins. The node that shows it to the user leaves out those that have
+    /// expired by its own clock. Log-ins from before format 4 store no times, so they are left out
+    /// here once their device has expired.
     func listedLogIns(at now: WallTime) -> [ListedLogIn] {
         all.reversed().flatMap { device in
             device.listed.filter { $0.began != nil || !device.isExpired(at: now) }
         }
     }
 
-    /// Ends all log-ins after `voidTokens`, so that lists no longer show them. Devices without a
-    /// `LogInList` stay as they are, because nodes of earlier releases apply that command too, and
-    /// must reach the same state.
+    /// Ends all log-ins after the command `voidTokens` has invalidated all tokens, so that lists no
+    /// longer show them. Devices without a `LogInList`, which have only log-ins from before format
+    /// 4, stay as they are, because nodes of earlier releases apply that command too, and must
+    /// reach the same state.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()
@@ -106,7 +109,8 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// For each device, the generation from which on all log-ins are valid.
+    /// For each device, the generation from which on all log-ins are valid. A revocation tells the
+    /// nodes this and `living`, and they reject the user's other log-ins.
     var valid: [LogInID] {
         all.map { LogInID(device: $0.id, generation: $0.logIns?.next ?? $0.generation) }
             .sorted { $0.device < $1.device }
@@ -121,6 +125,7 @@ struct DeviceList: Sendable {
 }
 
 extension DeviceList {
+    /// Writes the fields that format 1 has. `encodeRest` writes the others.
     func encodeFirst(into writer: inout ByteWriter) {
         writer.write(UInt32(all.count))
         for device in all { device.encodeFirst(into: &writer) }
@@ -146,6 +151,8 @@ extension DeviceList {
 extension DeviceList {
     /// Whether the device, or the log-in that registered its push token, has expired.
     func hasPushExpired(of device: Device, at now: WallTime) -> Bool {
+        // The registrar is another device of the user that has registered the token for this
+        // device.
         let registrar = device.registrar.flatMap(index(of:)).map { all[$0] }
         let owner = device.logIns?.pushGeneration.flatMap {
             logIn(LogInID(device: device.registrar ?? device.id, generation: $0))

@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-/// One log-in since format 4. Its tokens carry a generation number of their own, so it can be
-/// revoked without the device's other log-ins.
+/// One log-in of a device, as cluster format 4 and later store it. Its tokens carry the log-in's
+/// number, its *generation*, so it can be revoked without the device's other log-ins.
 struct LogIn: Sendable {
     let generation: UInt32
     let began: WallTime
@@ -11,11 +11,12 @@ struct LogIn: Sendable {
     /// When the log-in began or was refreshed last. `ip` is the client's address at that time.
     private(set) var used: WallTime
     private(set) var ip = ""
-    /// When the log-in reaches the age limit; nil if there is no limit.
+    /// When the log-in reaches the age `accounts.logInSecondsMaximum`; nil if there is no limit.
     private(set) var ends: WallTime?
     /// The serial number of the refresh token that is valid now. 0 until the first refresh.
     var serial: UInt32 = 0
-    /// The `RefreshChain` that this log-in continues, if it began before format 4.
+    /// The id of the series of refresh tokens (`RefreshChain`) that this log-in continues, if it
+    /// began before format 4.
     var chain: UInt64?
 
     init(generation: UInt32, began: WallTime) {
@@ -23,8 +24,9 @@ struct LogIn: Sendable {
         authenticated = began
     }
 
-    /// Whether the user has only just authenticated. The difference counts in both directions,
-    /// because log time can step back a little.
+    /// Whether the user has only just authenticated, and the log-in was never refreshed. It may
+    /// then make sensitive changes without the password. The difference of the times counts in both
+    /// directions, because log time can step back a little.
     func isFresh(at now: WallTime) -> Bool {
         serial == 0
             && now.milliseconds(since: authenticated).magnitude < AccessBounds.freshMilliseconds
@@ -32,8 +34,10 @@ struct LogIn: Sendable {
 
     func hasEnded(at now: WallTime) -> Bool { ends.map { $0 <= now } ?? false }
 
-    /// - Parameter terms: nil for a command of an earlier format, which changes neither `ip` nor
-    ///   `ends`.
+    /// Records a log-in or a refresh.
+    ///
+    /// - Parameter terms: the client's address and the age limit; nil for a command of an earlier
+    ///   format, which changes neither `ip` nor `ends`.
     mutating func use(on terms: LogInTerms?, at now: WallTime) {
         used = now
         guard let terms else { return }
@@ -59,9 +63,11 @@ struct LogInList: Sendable {
     /// Whether the log-ins from before format 4, which share `Device.generation`, are still valid.
     var hasShared: Bool
     /// The generation of the log-in that has registered this device's push token. That log-in is on
-    /// `Device.registrar`, if it is set. Nil for a log-in from before format 4.
+    /// this device or, if `Device.registrar` is set, on that other device. Nil for a log-in from
+    /// before format 4.
     var pushGeneration: UInt32?
-    /// The log-in that has stored all of the device's key packages; nil if several may have.
+    /// The generation of the log-in that has stored all of the device's MLS key packages; nil if
+    /// several may have.
     var packagesGeneration: UInt32?
 
     init(from next: UInt32, hasShared: Bool) { (self.next, self.hasShared) = (next, hasShared) }

@@ -4,6 +4,16 @@ internal import MembershipWire
 
 // Push tokens. From format 3 on, each token belongs to one device, and is removed when the log-in
 // that registered it ends.
+//
+// An `index` is a user's position in `users`, and a `place` is a position among that user's
+// devices. A token's `identity` is equal for all its spellings. A device's `registrar` is set if
+// another device of the user has registered its token. A log-in is known by its `generation`.
+// `restores.isUpgraded` says that the state has been converted to the rules of format 3.
+//
+// With several membership groups (`isDivided`), each token hashes to a partition, which decides who
+// owns it. If the owner is in another group, the partition keeps a `Pointer` with the owner's id.
+// The pointer's `ticket` is the log index of the registration. `enqueue` queues a cross-partition
+// command only if its receiver is in another membership group, and returns whether it has.
 extension MembershipMachine {
     /// - Parameter logIn: the caller's log-in; nil for a server key that acts on behalf of the
     ///   user.
@@ -19,6 +29,7 @@ extension MembershipMachine {
         // The log-in may have ended since a node checked its token.
         if let logIn, !users[index].devices.accepts(logIn) { return .refused(.tokenRevoked) }
         if let target { takeFromOwner(target.identity) }
+        // The registrar is recorded only if one device registers a token for another.
         let registrar = logIn?.device == device ? nil : logIn?.device
         // A server key has no log-in, so the push token is tied to the device's most recently used
         // log-in.
@@ -36,6 +47,8 @@ extension MembershipMachine {
         return .recorded
     }
 
+    /// Removes a token that the push service has rejected, unless the device has registered another
+    /// token or other options since.
     mutating func dropPush(
         _ device: DeviceID, _ target: PushTarget, of index: Int
     ) -> MembershipReply {
@@ -67,8 +80,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Removes the push tokens after all log-ins have ended. Server keys stay valid, and so do
-    /// their push tokens.
+    /// Removes the push tokens after all log-ins have ended. Server keys, which are stored as
+    /// devices of their bots, stay valid and keep their push tokens.
     mutating func endAllPush() {
         let keys = Set(apps.keys.map(\.key.id))
         for index in 0..<users.count where users[index].devices.hasPush {
@@ -78,6 +91,7 @@ extension MembershipMachine {
 
     /// The device's push token, unless its log-in has expired.
     func push(of device: Device, among devices: DeviceList, at now: WallTime) -> PushTarget? {
+        // Before the upgrade to format 3, push tokens did not expire.
         guard restores.isUpgraded else { return device.push }
         return devices.hasPushExpired(of: device, at: now) ? nil : device.push
     }
@@ -108,6 +122,8 @@ extension MembershipMachine {
             pushOwners.add(index, for: target.identity)
             if isDivided { announce(target, of: index) }
         }
+        // A removed device may have been a bot's server key, of which another partition keeps
+        // count.
         if isDivided, after.all.count < before.all.count { releaseKeys(of: user(at: index)) }
         return result
     }
@@ -177,6 +193,8 @@ extension MembershipMachine {
         changeDevices(of: index) { $0.update(place) { $0.setPush(nil, by: nil) } }
     }
 
+    /// The user and the device that have this token. `counts` gets an index and a place, and can
+    /// rule devices out.
     func owner(
         of identity: PushIdentity, where counts: (Int, Int) -> Bool = { _, _ in true }
     ) -> (index: Int, place: Int)? {

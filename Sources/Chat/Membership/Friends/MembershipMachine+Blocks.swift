@@ -7,6 +7,11 @@ internal import MembershipWire
 // the smaller id, and from there to their direct chat. The pair's partition also creates direct
 // chats. So a block and a new chat are ordered by one log, and the later of the two sees the
 // earlier.
+//
+// An `index` is a user's position in `users`. `send` applies a cross-partition command at once, or
+// queues it for another membership group. `tell` sends an update to the user's devices, and
+// `recount` has the unread counts on their app icons corrected. A group `isDivided` if other
+// membership groups have some of the partitions.
 extension MembershipMachine {
     /// Blocks `other`, who can then no longer write in the direct chat of the two. That takes
     /// effect when the chat's message group has applied the change.
@@ -21,8 +26,9 @@ extension MembershipMachine {
                 return .refused(.limitReached)
             }
             send(.endRelation(of: user, with: other, .removed), into: &effects)
-            // The blocker's devices must hear of the friendship's end first. An unblocking is also
-            // sent as `removed`, so after the block they would take this update for one.
+            // Remove the friendship from the blocker's account now, so that the devices hear of
+            // that before the block. An unblocking is also sent as `removed`, so after the block
+            // they would take this update for one.
             store(nil, of: user, with: other, as: .removed, into: &effects)
             users[index].friends.block(other)
             tell(index, .friend(other, .blocked), into: &effects)
@@ -58,6 +64,7 @@ extension MembershipMachine {
                 && (format.has(.closedChatsOfDeletedAccounts) || restores.isUpgraded))
     }
 
+    /// Whether `writer` may write in the direct chat with the user at `index`.
     func right(of writer: UserID, inChatWith index: Int, isNew: Bool) -> WritingRight {
         let mayWrite = takesMessages(index, of: writer, in: directChat(of: index, with: writer))
         return WritingRight(
@@ -73,6 +80,7 @@ extension MembershipMachine {
         send(.right(right(of: user, inChatWith: index, isNew: isNew)), into: &effects)
     }
 
+    /// Runs in the pair's partition: forwards the right to the pair's direct chat, if there is one.
     mutating func passOn(
         _ right: WritingRight, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -82,17 +90,19 @@ extension MembershipMachine {
         return send(.mayWrite(chat, right), into: &effects)
     }
 
+    /// Runs in the chat's partition: puts a changed right into the chat's outbox.
     mutating func enforce(
         _ right: WritingRight, in chat: ChatID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let place = index(of: chat), chats[place].kind == .direct,
             let member = chats[place].memberIndex(of: right.writer)
         else { return .recorded }
+        // The flag `unheard` records that the member may not write.
         let marks: MemberMarks = right.mayWrite ? [] : .unheard
         if right.isNew || isDivided && chats[place].members[member].marks != marks {
             chats[place].setMarks(marks, at: member)
-            // Roles in direct chats never change, so `roleVersion` is free to record the version of
-            // this change.
+            // Roles in direct chats never change. `setRole` only stores this change's version in
+            // `roleVersion`, so that a retry can wait for the same change.
             chats[place].setRole(.member, at: member)
             _ = decide(
                 .mayWrite(right.writer, right.mayWrite), by: right.giver, in: place, into: &effects)
@@ -103,6 +113,8 @@ extension MembershipMachine {
 }
 
 extension MembershipMachine {
+    /// Whether the block exists. For a blocker in another membership group, this relies on the
+    /// `UserFacts` that the caller has read from that group and put into the command.
     func has(_ block: UserBlock) -> Bool {
         guard let index = index(of: block.by) else { return isTold(.blocking, of: block.by) }
         return users[index].friends.hasBlocked(block.user)

@@ -3,7 +3,9 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-/// The MLS key packages of one device in one cipher suite.
+/// The MLS key packages of one device in one cipher suite. Another user claims a package to add the
+/// device to an end-to-end encrypted chat. A one-time package is given out once, and the package of
+/// last resort whenever no one-time package can be.
 ///
 /// An expired package is skipped, but not deleted. So a clock that is ahead for a while destroys no
 /// packages.
@@ -18,8 +20,8 @@ struct KeyPackageStock: Hashable, Sendable {
         }
     }
 
-    /// The most hashes in `spent`, which is more than claims can take in three hours. A further
-    /// hash replaces the oldest.
+    /// The most hashes in `spent`. Claims have a rate limit, and take fewer packages than this in
+    /// three hours. A further hash replaces the oldest.
     private static let spentMaximum = 256
 
     let device: DeviceID
@@ -28,8 +30,8 @@ struct KeyPackageStock: Hashable, Sendable {
     /// The oldest is the first.
     private var oneTime: [Package] = []
     private var lastResort: Package?
-    /// Claims by strangers must leave this many packages for contacts. It is half of what the
-    /// device had when it last added packages.
+    /// Claims by strangers must leave this many packages for contacts, who are friends or share an
+    /// accepted chat. It is half of what the device had when it last added packages.
     private var reservedCount: UInt8 = 0
     /// Hashes of the packages that have left `oneTime`, so that a retried upload cannot bring them
     /// back.
@@ -109,6 +111,7 @@ extension KeyPackageStock: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(device, oneTime.map(\.bytes))
         let ends = oneTime.map(\.expires)
+        // A later format has added suites and expiry. A stock without them keeps its old bytes.
         if suite != nil || lastResort?.expires != nil || ends.contains(where: { $0 != nil }) {
             writer.write(tag: ByteWriter.additionTag, suite, lastResort?.expires)
             for end in ends { writer.write(optional: end) }

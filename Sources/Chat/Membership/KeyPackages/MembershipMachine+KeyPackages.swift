@@ -5,8 +5,12 @@ internal import Settings
 
 // MLS key packages: who may store and claim them, when they are dropped, and which end-to-end
 // encrypted chats are told that a device has come or gone.
+//
+// A user claims a package of a device to add that device to such a chat. An `index` is a position
+// in `users` or in `chats`.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
+        // Snapshots of format 1 cannot hold key packages, so write the newer version from now on.
         version = MembershipSnapshot.accountsVersion
         switch command {
         case .store(let user, let logIn, let oneTime, let lastResort, let label):
@@ -44,8 +48,8 @@ extension MembershipMachine {
 
     // MARK: Claims
 
-    /// A claimant who may not have the packages gets none, and so cannot tell a block from an empty
-    /// stock.
+    /// A claimant who may not have the packages gets none, and no error. So the claimant cannot
+    /// tell whether the user has blocked them or has no packages left.
     private mutating func giveKeyPackages(of index: Int, for claim: KeyPackageClaim)
         -> [GivenKeyPackage]
     {
@@ -55,10 +59,12 @@ extension MembershipMachine {
         return users[index].giveKeyPackages(of: owner, for: claim, as: standing, at: now)
     }
 
-    /// Nil if the claimant may not reach the user.
+    /// Whether the claimant is a contact (a friend, or a member of a chat that the user has
+    /// accepted) or a stranger to the user; nil if the claimant may not have the user's packages.
     private func standing(of claim: KeyPackageClaim, with index: Int) -> ClaimantStanding? {
         let claimant = claim.claimant.user
         guard claimant != user(at: index) else { return .contact }
+        // If another membership group has the claimant's account, the claim carries their chats.
         let chats = self.index(of: claimant).map { users[$0].chats } ?? claim.claimant.chats ?? []
         let asks = claim.needsConsent && needsConsent(index, from: claimant)
         return users[index].standing(of: claim, in: chats, needsConsent: asks, at: applied.time)
@@ -103,6 +109,7 @@ extension MembershipMachine {
             }
             for chat in told { send(.devices(chat, of: user(at: index), change), into: &effects) }
             var all = users[index].keyPackages ?? UserKeyPackages()
+            // The notices are counted, because a user may cause only so many in an hour.
             all.addNotices(told.count, at: applied.time)
             users[index].keyPackages = all.isUnused ? nil : all
         }

@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// How the user who claims key packages is related to their owner. Each standing has its own rate
-/// limit.
+/// How the user who claims (asks for) MLS key packages is related to their owner. Each standing has
+/// its own rate limit.
 enum ClaimantStanding: UInt8, Hashable, Sendable, ByteCodable {
     case stranger = 0
     /// The owner of the packages, a friend, or a member of a chat that the owner has accepted.
@@ -13,7 +13,10 @@ enum ClaimantStanding: UInt8, Hashable, Sendable, ByteCodable {
     fileprivate var claimsMaximum: Int { self == .stranger ? 10 : 60 }
 }
 
-/// The key packages of one user's devices, and who has taken one-time packages lately.
+/// The MLS key packages of one user's devices, and who has taken one-time packages lately.
+///
+/// Another user claims a package to add the device to a sealed chat. A one-time package is given
+/// out once. A package of last resort is given whenever no one-time package can be.
 struct UserKeyPackages: Hashable, Sendable {
     fileprivate struct Claim: Hashable, Sendable {
         let claimant: UserID
@@ -21,7 +24,8 @@ struct UserKeyPackages: Hashable, Sendable {
         let time: WallTime
     }
 
-    /// How often chats were told of the user's devices in the hour from `start` on.
+    /// How many notices the user has caused in the hour from `start` on. A notice tells one sealed
+    /// chat that a device of the user was removed, or has packages again after it had none.
     fileprivate struct Notices: Hashable, Sendable {
         let start: WallTime
         var count: UInt64
@@ -31,7 +35,8 @@ struct UserKeyPackages: Hashable, Sendable {
     /// The most claims in one hour by one claimant.
     private static let claimsMaximum = 5
 
-    /// The stocks of the devices that have stored packages, ascending by device and then by suite.
+    /// A stock has the packages of one device in one cipher suite. These are the stocks of the
+    /// devices that have stored packages, ascending by device and then by suite.
     private var stocks: [KeyPackageStock] = []
     private var claims: [Claim] = []
     private var notices: Notices?
@@ -52,9 +57,9 @@ struct UserKeyPackages: Hashable, Sendable {
         stock(of: device, in: suite).count(at: now)
     }
 
-    /// One count for each device: the lowest among its named suites that can still give a package.
-    /// The app may no longer use its other stocks, so the first stock is reported only if there is
-    /// no such suite.
+    /// For each device, how many packages it has left: the lowest count among its stocks that name
+    /// a suite and can still give a package. The app may no longer use any other stock, so the
+    /// device's first stock is reported only if there is no such one.
     func counts(at now: WallTime) -> [KeyPackageCount] {
         var counts: [KeyPackageCount] = []
         for stock in stocks where counts.last?.device != stock.device {
@@ -87,6 +92,8 @@ struct UserKeyPackages: Hashable, Sendable {
         let others = stocks.filter { $0.device == device && $0.suite != label.suite }
         guard others.count < KeyPackageBounds.suitesMaximum else { return .invalidField("suite") }
         var stock = stock(of: device, in: label.suite)
+        // Filling an empty stock causes notices to the user's chats, so it is refused beyond their
+        // hourly limit.
         guard stock.canGive(at: now) || noticesCount(at: now) < KeyPackageBounds.noticesMaximum
         else { return .limitReached }
         // A package that is stored again under another suite must not be given twice.
@@ -94,6 +101,8 @@ struct UserKeyPackages: Hashable, Sendable {
             !others.contains { $0.knows(one) || $0.isLastResort(one) }
         }
         stock.add(new, lastResort: lastResort, until: label.expires, at: now)
+        // The package of last resort is given many times, so it must never have been a one-time
+        // package (`knows`).
         if let lastResort,
             !sizes.contains(lastResort.count)
                 || (others + [stock]).contains(where: { $0.knows(lastResort) })
@@ -190,6 +199,7 @@ struct UserKeyPackages: Hashable, Sendable {
 extension UserKeyPackages: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(stocks, claims)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: notices)
     }
 

@@ -3,6 +3,8 @@ public import ChatTypes
 internal import MembershipWire
 internal import Settings
 
+// The outbox. The changes of a chat are numbered by its version, and the leader sends them to the
+// chat's message group one at a time. An `index` is a chat's position in `chats`.
 extension MembershipMachine {
     /// The chats that have changes in the outbox, ascending.
     public var chatsInOutbox: [ChatID] { pendingChats.chats(after: ChatID(0), limit: .max) }
@@ -21,6 +23,8 @@ extension MembershipMachine {
         let isFirst = chats[index].pending.isEmpty
         let version = chats[index].decide(action, by: actor, importTime: importTime)
         outboxCount += 1
+        // If there are several membership groups, the reply lists the unfinished work that the
+        // command has caused (`consequences`), and the caller waits for it.
         if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
         if isFirst {
             pendingChats.insert(chats[index].chat)
@@ -42,6 +46,7 @@ extension MembershipMachine {
         }
         let settled = chats[index].pending[0].action
         chats[index].settle(at: seq)
+        // Tell the devices of those who have left, unless they have been added again since.
         for user in settled.leavers where chats[index].memberIndex(of: user) == nil {
             send(.left(chat, by: user), into: &effects)
         }
@@ -55,7 +60,9 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// The reply to `awaitChanges`.
+    /// The reply to the command `awaitChanges`, with which a caller learns which change to wait
+    /// for. Among the chats in this range, it finds the last one with a pending change by this
+    /// user, and names that chat's latest change.
     func lastPendingChange(by user: UserID, after first: ChatID, through last: ChatID)
         -> MembershipReply
     {

@@ -4,14 +4,20 @@ internal import Settings
 
 // Sends and applies cross-partition commands. A group that has all partitions applies each at once,
 // and queues none.
+//
+// A command's `consequences` are the work that it has started and that its caller waits for: queued
+// cross-partition commands, and changes in the outbox.
 extension MembershipMachine {
     /// Whether other groups have some of the partitions.
     var isDivided: Bool { partitions.count < Limits.partitionsCount }
 
+    /// Whether the user's account belongs in this group.
     public func holds(_ user: UserID) -> Bool {
         !isDivided || partitions.contains(.inAccounts(user))
     }
 
+    /// Whether the chat belongs in this group. `inAccounts` is the hash that divides users and
+    /// chats among the membership groups.
     public func holds(_ chat: ChatID) -> Bool {
         !isDivided || partitions.contains(.inAccounts(chat))
     }
@@ -27,6 +33,7 @@ extension MembershipMachine {
         crossPartitionQueue.batch(for: receivers)
     }
 
+    /// Which commands this group has sent and applied so far, for the check of a backup.
     public var crossPartitionCut: CrossPartitionCut {
         CrossPartitionCut(partitions: partitions, queue: crossPartitionQueue)
     }
@@ -47,6 +54,7 @@ extension MembershipMachine {
         guard isDivided else { return false }
         let (origin, receiver) = command.ends
         guard !partitions.contains(receiver) else { return false }
+        // If the command names no sender in this group, the group's first partition sends it.
         let own = origin.flatMap { partitions.contains($0) ? $0 : nil }
         let sender = own ?? PartitionID(partitions.lowerBound)
         let number = crossPartitionQueue.append(command, from: sender, to: receiver)
@@ -90,16 +98,18 @@ extension MembershipMachine {
         reply = checkingFacts(of: command, reply)
         if crossPartitionQueue.count > 0 { awaitEarlierCommands(of: command, reply) }
         if case .pending(let chat, let version, _) = reply {
-            // The leader itself holds the reply until this change is in force, so the call need not
-            // poll for it.
+            // The leader itself holds the reply until the message group has applied this change, so
+            // the call need not poll for it.
             consequences.removeAll { $0 == .change(chat, version: version) }
         }
         let begun = takeConsequences(into: &effects)
         return begun.isEmpty ? reply : .partition(.after(begun, reply))
     }
 
-    /// Turns a refusal into `again` unless the command had all the facts that it can need. A user
-    /// without facts looks like a missing one, so such a refusal may be wrong.
+    /// A state machine cannot ask other groups, so a command carries what its node has read about
+    /// their users (`UserFacts`). A user about whom it carries nothing seems not to exist, which
+    /// can cause a wrong refusal. So if one of the command's `questions` about users has no answer,
+    /// this turns a refusal into `again`, which restarts the call.
     func checkingFacts(of command: MembershipCommand, _ reply: MembershipReply) -> MembershipReply {
         guard case .refused = reply else { return reply }
         let isInformed = command.questions.allSatisfy {
@@ -161,6 +171,8 @@ extension MembershipMachine {
         return merged
     }
 
+    /// Applies the commands of a batch that are new. For each, it records a trail: the further work
+    /// that the command has caused, so that a caller can wait for that too.
     private mutating func receive(
         _ batch: CrossPartitionBatch, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -185,6 +197,9 @@ extension MembershipMachine {
                 consequences.append(.change(chat, version: version))
             }
             let begun = takeConsequences(into: &effects)
+            // `claimed` forwards a caller's command whose unique key, such as an external id, is
+            // reserved. The trail keeps the reply for that caller, unless the command was
+            // forwarded again.
             let isCarrier =
                 if case .claimed = command { reply != .partition(.claimed) } else { false }
             guard isNew, isCarrier || !begun.isEmpty else { continue }
@@ -196,6 +211,7 @@ extension MembershipMachine {
         return .recorded
     }
 
+    /// Applies a cross-partition command whose receiver is in this group.
     private mutating func take(
         _ command: CrossPartitionCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

@@ -4,8 +4,9 @@ internal import MembershipWire
 
 // Makes the state of a successor in a split (see `GroupEnd`). A group with all partitions can look
 // up every user and chat. A successor cannot, so it stores copies of what it needs from other
-// groups: the owners of unique keys (`PointerTable`), the other members of direct chats, and
-// `MemberMarks`.
+// groups: the owners of unique keys such as names (`PointerTable`), the other members of direct
+// chats, and flags of members such as "bot" (`MemberMarks`). A *divided* group is one that has
+// only some of the partitions.
 extension MembershipMachine {
     /// The successor shares the records of users and chats with its parent, without copying them.
     /// Only the lookup tables are built anew.
@@ -29,6 +30,7 @@ extension MembershipMachine {
         where range.contains(pointers.rows[place].key.partition) {
             next.pointers[pointers.rows[place].key] = pointers.rows[place].pointer
         }
+        // These map indexes in `users` and `chats` to ids. New ids go on from the parent's.
         next.restores.users = Numbering(in: range, from: user(at: users.count).rawValue)
         next.restores.chats = Numbering(in: range, from: nextChat.rawValue)
         // Few accounts are bots or disabled. Collecting them first saves a search among all users
@@ -40,6 +42,8 @@ extension MembershipMachine {
         return next
     }
 
+    /// Gives the successor this account if it is in its partitions, and otherwise pointers for
+    /// those of the account's keys that are.
     private func pass(user index: Int, to next: inout MembershipMachine) {
         let user = user(at: index)
         guard next.partitions.contains(.inAccounts(user)) else {
@@ -52,6 +56,8 @@ extension MembershipMachine {
         invariant(hasOwnName, "\(user) has the name of another account")
     }
 
+    /// Gives the successor this chat if it is in its partitions, and otherwise what it must know
+    /// about the chat. `marked` are the users who are bots or disabled.
     private func pass(chat index: Int, marked: Set<UserID>, to next: inout MembershipMachine) {
         let chat = chats[index].chat
         guard next.partitions.contains(.inAccounts(chat)) else {
@@ -84,7 +90,8 @@ extension MembershipMachine {
 
     // MARK: Snapshots
 
-    /// The first byte of a divided group's snapshot. It differs from every version byte.
+    /// The first byte of a divided group's snapshot. No snapshot version has this number, so a
+    /// reader can tell such a snapshot from that of a group with all partitions.
     static let dividedTag: UInt8 = 98
 
     /// Reads the prefix of a `DividedSnapshot`, and returns the ids of its users and chats. Nil for
@@ -98,6 +105,7 @@ extension MembershipMachine {
         try rest.expect(isDivided, "a successor with all partitions")
         let ids = (try Numbering(&rest, in: partitions), try Numbering(&rest, in: partitions))
         (pointers, crossPartitionQueue, trails, knowsOfErasure) = try rest.readFields()
+        // The snapshot says only whether there was any erasure, and not how many.
         erasuresCount = knowsOfErasure ? 1 : 0
         reader = rest
         return ids

@@ -5,6 +5,7 @@ public import MembershipWire
 // Which groups answer a query, and how their answers become one.
 extension MembershipQuery {
     public enum Reach: Sendable {
+        /// The group of this partition.
         case one(PartitionID)
         /// The groups of these users.
         case users([UserID])
@@ -54,6 +55,7 @@ extension MembershipQuery {
         case .privacy(.directoryByWords(let text, let position, _)):
             .one(
                 DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
+        // `moderation` is partition 0, which has the reports and the audit log.
         case .app, .outbox, .counts, .revocations, .partition, .privacy(.directory):
             .one(.moderation)
         }
@@ -81,8 +83,9 @@ extension MembershipQuery {
         }
     }
 
-    /// The user whose chats the call must first read and add to this query; nil if it need not.
-    /// That is necessary if the viewer may find only users who share a chat with them.
+    /// The viewer is the user who looks other users up. If the viewer may find only those who share
+    /// a chat with them, the caller must first read the viewer's chats, and add them by
+    /// `with(viewersChats:)`. This is the viewer in that case, and otherwise nil.
     public var viewerWithoutChats: UserID? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),

@@ -7,7 +7,9 @@ internal import MembershipWire
 struct UniqueKey: Hashable, Sendable {
     enum Kind: UInt8, Hashable, Sendable, ByteCodable {
         case name = 0
+        /// A user's id at an app or an identity provider.
         case externalUser = 1
+        /// An app's own id for a chat.
         case externalChat = 2
         case pushToken = 3
         /// The hash of a server key. It belongs to the key's bot.
@@ -36,7 +38,8 @@ struct UniqueKey: Hashable, Sendable {
         self.init(.pushToken, writer.take())
     }
 
-    /// All server keys share one partition, which can thus count them.
+    /// The partition that decides who has the key. All server keys go to the fixed partition
+    /// `moderation`, which can thus count them.
     var partition: PartitionID { kind == .serverKey ? .moderation : .inAccounts(key: bytes) }
 
     /// Nil unless this is the key of a push token.

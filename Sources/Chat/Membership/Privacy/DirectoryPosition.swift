@@ -7,9 +7,11 @@ struct DirectoryPosition {
     private static let mark: UInt64 = 1 << 63
 
     /// `partition` is the first partition of the group that is being read. `end` is the partition
-    /// after its last, or 0 if that is not known yet.
+    /// after its last, or 0 if that is not known yet. If the group's range has another end at the
+    /// next page, the group has been split, and `place` no longer holds.
     let partition: PartitionID
     let end: UInt16
+    /// The index of the next account in that group.
     let place: UInt32
 
     init(startOf partition: UInt16) {
@@ -28,6 +30,7 @@ struct DirectoryPosition {
         place = UInt32(truncatingIfNeeded: rawValue)
     }
 
+    /// From the highest bit: `mark`, 15 bits of `partition`, 16 of `end` and 32 of `place`.
     var rawValue: UInt64 {
         Self.mark | UInt64(partition.rawValue) << 48 | UInt64(end) << 32 | UInt64(place)
     }

@@ -8,11 +8,12 @@ internal import ChatTypes
 /// search of messages, what is typed without a space stays together, such as "anna-le" or two
 /// Chinese characters.
 struct NameWords {
-    /// A search has a budget of steps. Folding or comparing this many bytes of ASCII counts as one
-    /// step.
+    /// A search has a budget of steps. Folding (removing case and accents) or comparing this many
+    /// bytes of ASCII counts as one step.
     static let stepBytes = 64
 
-    /// Each word begins with a space, so it matches only at the start of a word.
+    /// The words of the search text. `FoldedText` puts a space around each word. Only the leading
+    /// one is kept, so that "ann" matches "Anna" but not "Joanna".
     private var words: [[UInt8]] = []
     private var foldedName = FoldedText()
     private var foldedDisplayName = FoldedText()
@@ -26,7 +27,8 @@ struct NameWords {
         }
     }
 
-    /// What to ask `NameIndex`.
+    /// The ranges to search in `NameIndex`, the index of words in names, for accounts that may
+    /// match.
     var indexRanges: [ClosedRange<NameIndex.Row>] {
         NameIndex.ranges(of: words.flatMap { $0 } + [FoldedText.space])
     }

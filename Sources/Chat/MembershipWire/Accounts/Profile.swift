@@ -9,6 +9,7 @@ public struct Profile: Hashable, Sendable {
     public var status: UserStatus?
     /// A deleted account shows nothing but its id.
     public var isDeleted = false
+    /// The fields that come from the app, such as the avatar and the app's own id for the user.
     public var app = AppProfile()
 
     public init(user: UserID, name: String) {
@@ -39,6 +40,7 @@ public struct ProfileChange: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: UserStatus?
+    /// Whether the user sends and gets read receipts.
     public var sharesReads: Bool?
 
     public init(

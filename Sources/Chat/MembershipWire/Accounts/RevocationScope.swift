@@ -1,6 +1,7 @@
 public import Base
 
-/// The accounts whose tokens a call may have revoked.
+/// The accounts whose tokens a call may have revoked. The answer to a retry of the call waits until
+/// all nodes know of the revocations in this scope, because the first attempt may have made one.
 public enum RevocationScope: Hashable, Sendable {
     case partition(PartitionID)
     /// The call does not name the account, so it may be in any partition.
@@ -31,7 +32,8 @@ extension MembershipAnswer {
     /// among all the replies and answers that it sends.
     static let revokedAtTag: UInt8 = 250
 
-    /// The index in an encoded `revokedAt`; nil for every other answer or reply.
+    /// The log index of the revocation if `result` is an encoded `revokedAt`; nil for every other
+    /// answer or reply.
     public static func revocation(in result: Bytes) -> LogIndex? {
         guard !result.isEmpty, result[0] == revokedAtTag else { return nil }
         let answer = Result { () throws(DecodeFailure) in try MembershipAnswer(decoding: result) }

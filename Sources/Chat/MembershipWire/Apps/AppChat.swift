@@ -14,7 +14,7 @@ public struct AppChat: Hashable, Sendable {
     public var external: Bytes?
     /// When an imported chat began.
     public var time: WallTime?
-    /// Ignored if the chat exists already.
+    /// The app's own JSON fields for the chat. Ignored if the chat exists already.
     public var data: AppData?
     /// Whether a new group chat takes over `external` from an old group chat that has no members.
     public var replacesEmptyGroup = false
@@ -25,7 +25,8 @@ public struct AppChat: Hashable, Sendable {
         self.time = time
     }
 
-    /// The equivalent command without the app's fields. The same rules apply to both.
+    /// The command that creates the same chat without `external`, `time` and `data`. The same rules
+    /// apply to both commands.
     public var plain: MembershipCommand {
         switch members {
         case .direct(let actor, let other): .createDirect(actor: actor, other: other)
@@ -34,8 +35,8 @@ public struct AppChat: Hashable, Sendable {
     }
 
     /// The group chat to create in place of an empty one that has `external`; nil if no replacement
-    /// is wanted. `reuses` and the `Idempotency-Key` are dropped, because they could find an
-    /// existing chat, with its history.
+    /// is wanted. `reuses`, which asks for a chat with the same members, and the `Idempotency-Key`
+    /// are dropped, because they could find an existing chat, with its history.
     public var replacement: CreateGroup? {
         guard replacesEmptyGroup, case .group(var group) = members else { return nil }
         (group.reuses, group.key) = (false, Bytes())
@@ -47,7 +48,8 @@ public struct AppChat: Hashable, Sendable {
         data.flatMap(AppData.empty.merging).flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// This creation as a command of the oldest format that can express it.
+    /// The command that creates this chat. It is one of the older cases `createDirect` and
+    /// `createGroup` if they can express it, so that an older cluster format suffices.
     public var command: AppCommand {
         guard let external, data == nil, !replacesEmptyGroup else { return .createChat(self) }
         return switch members {

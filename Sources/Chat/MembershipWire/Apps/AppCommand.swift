@@ -3,11 +3,13 @@ public import ChatTypes
 
 /// A command for the accounts and keys of apps, or for moderation.
 public enum AppCommand: Hashable, Sendable {
-    /// Logs in with an assertion that the node has verified. It creates the account or updates its
-    /// profile, and opens a device.
+    /// Logs in with an assertion that the node has verified: a signed token in which the app's
+    /// server names a user. It creates the account or updates its profile, and logs in on the given
+    /// device or on a new one.
     case logIn(AppUser, DeviceID?)
-    /// If the account exists, it is returned unchanged. `name` and `hash` are both empty for an
-    /// account without a password.
+    /// Creates an account. If one has this external id (the app's own id for the user), it is
+    /// returned unchanged. `name` and the password's `hash` are both empty for an account without a
+    /// password.
     case createUser(AppUser, name: String, hash: Bytes)
     /// This command and `createDirect` return the existing chat if one has this external id. `time`
     /// is when an imported chat began.
@@ -19,16 +21,18 @@ public enum AppCommand: Hashable, Sendable {
     /// Without a device id, it revokes all server keys of the bot.
     case revokeKeys(name: String, DeviceID?)
     case report(Report)
-    /// Records that a hook has accepted all reports up to and including `through`.
+    /// Records that the operator's server behind this hook has accepted all reports up to and
+    /// including `through`.
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
     case createChat(AppChat)
-    /// Merges these fields into the user's `data`.
+    /// Merges these fields into the app's own JSON fields for the user.
     case editData(UserID, AppData)
-    /// The reply is `reported`, and `isNew` says whether the report was open.
+    /// Marks a report as dealt with. The reply is `reported`, and `isNew` says whether the report
+    /// was open.
     case closeReport(ReportID)
 
-    /// See `MembershipCommand.isRepeatable`.
+    /// Whether a node may send the command again when its outcome is unknown.
     public var isRepeatable: Bool {
         switch self {
         case .moveHook, .audit, .closeReport: true
@@ -44,7 +48,8 @@ public enum AppCommand: Hashable, Sendable {
 
 /// The replies to an `AppCommand` that no other command has.
 public enum AppReply: Hashable, Sendable {
-    /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
+    /// `generation` is the number by which tokens name the log-in. If another device or log-in had
+    /// to make room, `revokedAt` is the log index at which its tokens were revoked.
     case loggedIn(UserID, DeviceID, generation: UInt32, revokedAt: LogIndex?)
     case user(UserID, isNew: Bool)
     case key(ServerKey)

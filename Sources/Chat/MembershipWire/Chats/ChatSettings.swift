@@ -9,10 +9,11 @@ public struct ChatSettings: Hashable, Sendable {
     public var notifiesMentionsOnly = false
     public var isPinned = false
     public var isArchived = false
-    /// Set if the chat is archived only until its next message. It marks the chat's newest entry at
-    /// the moment when the user archived it.
+    /// Set if the chat is archived only until its next message. It is the point that the chat's
+    /// history had reached when the user archived it.
     public var archivedAt: ActivityPoint?
-    /// The user has cleared the chat up to and including this entry.
+    /// The user has cleared the chat up to and including this entry, which hides these entries from
+    /// this user only.
     public var hiddenThrough = SequenceNumber.zero
     /// Set if the chat is a chat request that the user has not accepted. It may have been declined.
     public var request: ChatRequest?
@@ -41,6 +42,8 @@ public struct ChatSettings: Hashable, Sendable {
     }
 
     public mutating func apply(_ change: ChatSettingsChange) {
+        // The chat leaves the archive only if `returnedAt` is given and is later than the
+        // archiving.
         if let archivedAt, archivedAt < change.returnedAt ?? archivedAt { setArchived(to: false) }
         mutedUntil = change.mutedUntil ?? mutedUntil
         notifiesMentionsOnly = change.notifiesMentionsOnly ?? notifiesMentionsOnly
@@ -60,8 +63,9 @@ public struct ChatSettingsChange: Hashable, Sendable {
     public var isArchived: Bool?
     /// Used only together with `isArchived`; see `ChatSettings.archivedAt`.
     public var archivedAt: ActivityPoint?
-    /// The activity that has brought the chat back from the archive. The change unarchives the chat
-    /// only if it was archived before this point, so a late command cannot undo a newer archiving.
+    /// The point in the chat's history at which a message has brought it back from the archive. The
+    /// change unarchives the chat only if it was archived before this point, so a late command
+    /// cannot undo a newer archiving.
     public var returnedAt: ActivityPoint?
     public var hiddenThrough: SequenceNumber?
 
@@ -74,6 +78,8 @@ extension ChatSettings {
         guard max(mutedUntil, other.mutedUntil) <= now else {
             return min(mutedUntil, other.mutedUntil) > now
         }
+        // Neither mutes the chat now. Compare the settings without those that do not affect the
+        // count.
         var rest = other
         (rest.mutedUntil, rest.isPinned) = (mutedUntil, isPinned)
         rest.notifiesMentionsOnly = notifiesMentionsOnly
@@ -84,6 +90,7 @@ extension ChatSettings {
 extension ChatSettings: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(mutedUntil)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: request)
         writer.write(notifiesMentionsOnly, isPinned)
         writer.write(addition: archivedAt)

@@ -8,41 +8,48 @@ public enum PartitionCommand: Hashable, Sendable {
     /// has applied them up to this number.
     case remove(PartitionRange, through: UInt64)
     /// Sends these partitions everything again that they should know from this group, after one of
-    /// the two groups has lost log entries. `from` is 0, or the position in the last reply.
+    /// the two groups has lost log entries. That takes several commands: `from` is 0 in the first,
+    /// and then the position that the previous reply has named.
     case resynchronise(towards: PartitionRange, from: UInt64)
-    /// A command together with what its call has learned from other groups.
+    /// A command together with what the node has read for it from other membership groups.
     case informed(MembershipCommand, CallContext)
     /// Changes nothing. The reply names this version of the chat, so the caller waits until the
     /// message group has applied it.
     case awaitChange(FoundChat)
-    /// Records that an account was erased, or that a deleted chat was purged. Every membership
-    /// group gets this command, because any of them may have had the name, a push token or the
-    /// title in its log and snapshots.
+    /// Tells a membership group that an account was erased, or that a deleted chat was purged. Any
+    /// group may still have the name, a push token or the title in its log and snapshots. The group
+    /// counts these commands, and its replicas take a higher count as the sign to replace those
+    /// files.
     case countErasure
-    /// These accounts are deleted, so they must no longer count towards the limit of the list.
+    /// These accounts are deleted, so they must no longer count towards the limit of a list, such
+    /// as a user's blocks or a chat's bans.
     case makeRoom(in: LimitedList, deleted: [UserID])
 
-    /// Whether a second execution would change nothing.
+    /// Whether a node may send the command again when its outcome is unknown.
     var isRepeatable: Bool {
         if case .informed(let command, _) = self { command.isRepeatable } else { true }
     }
 }
 
-/// A reply that tells an `AccountCall` how to go on.
+/// A reply that tells an `AccountCall` how to go on. That type runs one call across the membership
+/// groups.
 public enum PartitionReply: Hashable, Sendable {
-    /// The command is applied. The caller gets the reply once the consequences are done.
+    /// The command is applied. The caller gets the reply once the consequences, the work that it
+    /// has started in other groups, are done.
     case after([Consequence], MembershipReply)
     /// Nothing has changed. The call must send the command to another partition.
     case referred(Referral)
-    /// Nothing has changed, and the call must start again. Its `UserFacts` were missing or
-    /// outdated, or another call has reserved the command's unique key.
+    /// Nothing has changed, and the call must start again. What it had read about users of other
+    /// groups (`UserFacts`) was incomplete or outdated, or another call has reserved the command's
+    /// unique key, such as an external id.
     case again
     /// There is no result yet. This partition has reserved the command's unique key, such as an
     /// external id, and has forwarded the command to the partition that must execute it. That
     /// partition keeps the result for five minutes, and the caller polls for it there.
     case claimed
-    /// Nothing has changed. One of these chats, which other membership groups store, may have
-    /// exactly the wanted members. The call must check them, and send the command again.
+    /// Nothing has changed. The call creates a group chat only if none has exactly the same
+    /// members, and one of these chats, which other membership groups store, may have them. The
+    /// call must check these chats, and send the command again.
     case search([ChatID])
 }
 
@@ -109,6 +116,7 @@ extension PartitionReply: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 0:
             let consequences: [Consequence] = try reader.readList()
+            // The inner reply must not be another `after`, whose tag is 0.
             var ahead = reader
             if try ahead.read(UInt8.self) == MembershipReply.partitionTag {
                 try ahead.refuseNesting(of: 0)

@@ -7,12 +7,14 @@ public struct Post: Hashable, Sendable {
     public var sender: UserID
     public var clientID: ClientMessageID
     public var body: MessageBody
-    /// The highest `seq` that the sending device has displayed. It moves `read` like a `Mark`.
+    /// The highest `seq` that the sending device has displayed. It moves the sender's read
+    /// position, as a `Mark` does.
     public var seen: SequenceNumber?
     /// The sender's previous message, which must be in the chat before this one. This field and the
     /// next two are encoded by `MessageCommand`, not by this type.
     public var follows: ClientMessageID?
-    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`.
+    /// Whether a gateway has derived `clientID` from the HTTP header `Idempotency-Key`. Retries can
+    /// then have different ids: see `idsOfAttempts`.
     public var hasDerivedID = false
     /// The fields that most messages lack. If they make the post an edit, only the text and the
     /// `editedFields` of `body` are used. Other amendments ignore `body`.
@@ -44,20 +46,22 @@ public struct Post: Hashable, Sendable {
     /// Whether the sender is the bot of a server key that may post without being a member.
     public var isByKey: Bool { extras?.key != nil }
 
+    /// Whether the post is an MLS commit or proposal, which RFC 9420 calls handshake messages.
     public var isHandshake: Bool { extras?.ciphertext?.isHandshake == true }
 
     /// Whether the app's server, which can check each message before it is added, has replaced the
     /// text or `data`.
     public var isChanged: Bool { extras?.isChanged == true }
 
-    /// Where `seen` moves the read position: in the main conversation, in one thread, or in all of
-    /// them.
+    /// Where `seen` moves the read position: in the main conversation, in one thread, or in the
+    /// main conversation and all threads.
     public var seenReadScopes: ThreadFilter {
         guard let extras, extras.limitsSeenToColumn else { return .everything }
         return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
     }
 
-    /// The entry for this post. Its `seq`, `ord` and `digest` are 0 until the chat sets them.
+    /// The entry for this post. Its `seq`, its count of messages (`ord`) and its `digest` are 0
+    /// until the chat sets them.
     public func entry(at time: WallTime) -> ChatEntry {
         var entry = ChatEntry(
             seq: .zero, ord: 0, time: time, from: sender, kind: .message, clientID: clientID,
@@ -80,6 +84,7 @@ public struct Post: Hashable, Sendable {
             entry.details.append(.thread(first))
         }
         if entry.kind.hasBody, var ciphertext = extras.ciphertext {
+            // The MLS epoch only decides whether the chat accepts the post, so it is not stored.
             ciphertext.inEpoch = nil
             entry.details.append(.ciphertext(ciphertext))
         }
@@ -106,7 +111,9 @@ public struct MessageBody: Hashable, Sendable {
     public var text: Bytes
     public var replyTo: SequenceNumber?
     public var mentions: [UserID]
+    /// The ids of the attachments, as clients write them.
     public var attachments: [String]
+    /// Whether the message mentions all members of the chat.
     public var mentionsAll = false
 
     public init(

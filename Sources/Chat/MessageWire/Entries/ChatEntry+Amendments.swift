@@ -1,6 +1,9 @@
 public import Base
 internal import ChatTypes
 
+// How later edits affect what an entry shows. An edit does not change the stored message. It is an
+// entry of its own, and is applied to a copy when the message is read.
+
 extension ChatEntry {
     /// For an edit, a deletion, a reaction or a pin, the message to which it refers. For any other
     /// entry, its own position.
@@ -12,9 +15,10 @@ extension ChatEntry {
         return nil
     }
 
-    /// A copy without content, for a reader who may not see the content. It is not marked
-    /// `deleted`, because clients would then delete the whole message. It is marked `edited`,
-    /// because gateways of format 2 send the content's hash only for such entries.
+    /// A copy without content, for a reader who may not see the content. It keeps the content's
+    /// hash, from which the chat's digest can still be calculated. It is not marked `deleted`,
+    /// because clients would then delete the whole message. It is marked `edited`, because gateways
+    /// of format 2 send the hash only for such entries.
     public var withheld: ChatEntry {
         var rest = self
         rest.body = MessageBody(text: Bytes())

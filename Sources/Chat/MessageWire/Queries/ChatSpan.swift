@@ -2,7 +2,9 @@ public import Base
 
 /// Consecutive entries of one chat.
 public struct ChatSpan: Hashable, Sendable, ByteCodable {
-    /// The most spans in one answer to `backlog`, and in one `moveHook`.
+    /// The most spans in one answer to `MessageQuery.backlog`, and in one
+    /// `MessageCommand.moveHook`. For each hook, the leader finds new entries with that query, and
+    /// records them as processed with that command.
     public static let countMaximum = 2_048
 
     public var chat: ChatID
@@ -24,8 +26,8 @@ public struct ChatSpan: Hashable, Sendable, ByteCodable {
     public func encode(into writer: inout ByteWriter) { writer.write(chat, after, through) }
 }
 
-/// For a member who has not read a span: the newest message from another user. That message may lie
-/// after the span.
+/// A member who has not read a `ChatSpan`, and so may need a notification. `seq` is the newest
+/// message from another user, which may lie after the span.
 public struct UnreadMessage: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
@@ -52,6 +54,7 @@ public struct UnreadMessage: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user, seq)
+        // `isOnlyJoin` takes no byte when it is false, as in the formats that lacked it.
         if isOnlyJoin { writer.write(ByteWriter.additionTag) }
         writer.write(optional: mention)
     }

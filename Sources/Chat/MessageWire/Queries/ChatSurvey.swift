@@ -2,7 +2,7 @@ public import Base
 public import ChatTypes
 
 /// Asks a message group for a digest of each chat's members and settings, to compare them with the
-/// membership group's.
+/// membership group's after a recovery or a restore.
 public enum ChatSurvey: Hashable, Sendable {
     /// A page of all chats, by partition and id. Nil asks for the first page.
     case all(after: ChatID?)
@@ -17,7 +17,7 @@ public enum ChatSurvey: Hashable, Sendable {
 
 /// The answer to a `ChatSurvey`. An empty page is the last one.
 public struct SurveyedChats: Hashable, Sendable {
-    /// Nil until the group has a timeline, which the first version of the rules lacks.
+    /// The message group's timeline. Nil until it has one: version 1 of the rules has no timelines.
     public var timeline: Timeline?
     public var chats: [ChatDigest]
 

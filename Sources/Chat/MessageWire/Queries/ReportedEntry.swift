@@ -6,9 +6,11 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     /// A member, or a former one.
     public var user: UserID
-    /// The position of the reported message, or of one of its edits.
+    /// The `seq` of the reported message, or of one of its edits.
     public var seq: SequenceNumber
-    /// Whether the chat is a chat request to the user.
+    /// Whether the chat is a chat request to the user. For messages that the user got without
+    /// having accepted the chat, the answer also has deleted, expired and replaced texts, unless
+    /// their purge has begun.
     public var isRequest: Bool
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, isRequest: Bool) {
@@ -27,14 +29,14 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
 
 /// The answer to a `WantedReport`.
 public struct ReportedEntry: Hashable, Sendable, ByteCodable {
-    /// These two limits keep a report within its size, even if JSON takes 6 bytes for each
-    /// character.
+    /// The most `earlierTexts`, and the most Unicode scalars in each. These two limits keep a
+    /// report within its size, even if JSON takes 6 bytes for each character.
     public static let earlierTextsMaximum = 6
     public static let earlierScalarsMaximum = 1_024
 
     /// The message with its newest text.
     public var entry: ChatEntry
-    /// Whether `entry` has a content that was deleted or has expired.
+    /// Whether `entry` shows a text that was deleted or has expired, but is still on the disks.
     public var isRecovered = false
     /// The starts of texts that edits have replaced, the oldest first.
     public var earlierTexts: [Bytes] = []

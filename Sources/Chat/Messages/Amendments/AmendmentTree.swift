@@ -12,22 +12,26 @@ struct NodePlace: Hashable, Comparable, Error {
     }
 }
 
-/// A node of the tree that leads from a message's `seq` to its `AmendmentSummary`.
+/// A node of the tree that leads from a message's `seq` to its `AmendmentSummary`, the combined
+/// effect of its amendments. An amendment is an edit, a deletion, a reaction or a pin. A chat
+/// numbers its amendments from 1.
 ///
 /// History files never change, so the tree is copy-on-write. Each amendment makes new versions of
-/// the nodes on its path, and gives them its number. So a chat's count of amendments names its
-/// root. An `EntryLog` keeps in memory the nodes that it has changed, and only the numbers of the
-/// others.
+/// the nodes on its path, and gives them its number. So the current root's number is the chat's
+/// count of amendments. The nodes that have changed since the last flush are in memory. Of the
+/// others, only the number is known until they are loaded from a history file.
 ///
 /// - Level 4 is the root, with a child for each 262,144 entries.
 /// - A node of level 3, 2 or 1 has up to 64 children.
 /// - Level 0 is the summary of one message.
 struct AmendmentTree: Hashable, Sendable {
     static let rootLevel = 4
+    /// Each level below the root uses this many bits of a message's `seq` as the key of a child.
     private static let keyBits = 6
 
     /// Tells this node from the other children of its parent.
     private var key: UInt64 = 0
+    /// The number of the last amendment below this node.
     private(set) var number: UInt64
     /// Ascending by key.
     private var children: [AmendmentTree] = []
@@ -75,7 +79,8 @@ struct AmendmentTree: Hashable, Sendable {
     }
 
     /// Follows the path from this root. Nil if the tree does not have the message. It throws the
-    /// place of a node that is neither loaded nor in `flushed`.
+    /// place of a node that is neither loaded nor among the nodes that the leader has read for this
+    /// command (`flushed`).
     func summary(
         of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) throws(NodePlace) -> AmendmentSummary? {
@@ -140,7 +145,9 @@ struct AmendmentTree: Hashable, Sendable {
 ///                - this node's number minus the child's number, shifted left; the lowest bit says
 ///                  whether the child's own bytes follow
 extension AmendmentTree {
-    /// - Parameter base: children with a higher number are written inline. By default none is.
+    /// - Parameter base: children with a higher number are written inline. It is the count of
+    ///   amendments at the last flush, to include the nodes that no history file has. By default no
+    ///   child is written inline.
     func encode(at level: Int, above base: UInt64 = .max, into writer: inout ByteWriter) {
         if let summary { return writer.write(summary) }
         writer.writeVarint(count: children.count)
@@ -165,14 +172,14 @@ extension AmendmentTree {
             let previous = children.last?.key
             let key = (previous ?? 0) + (try reader.readVarint(upTo: .max - (previous ?? 0)))
             let word = try reader.readVarint()
-            try reader.expect(key != previous && word >> 1 < number, "a child of an index")
+            try reader.expect(key != previous && word >> 1 < number, "a child of a tree node")
             let below = NodePlace(number: number - word >> 1, level: place.level - 1)
-            try reader.expect((word & 1 == 1) == (below.number > base), "a child of an index")
+            try reader.expect((word & 1 == 1) == (below.number > base), "a child of a tree node")
             var child = AmendmentTree(number: below.number)
             if word & 1 == 1 { child = try AmendmentTree(at: below, above: base, from: &reader) }
             child.key = key
             children.append(child)
         }
-        try reader.expect(isLoaded, "a node of an index without children")
+        try reader.expect(isLoaded, "a tree node without children")
     }
 }

@@ -6,8 +6,11 @@ internal import ChatTypes
 struct StandingReactions: Hashable, Sendable {
     /// A reader sees at most this many emojis, plus the reader's own.
     private static let shownEmojisMaximum = 20
+    /// The most users that are named for one emoji.
     private static let shownUsersMaximum = 10
-    /// About 65,000 reactions. They must fit into the `Findings` that the leader adds to a command.
+    /// About 65,000 reactions. The leader reads a flushed message's reactions from a history file
+    /// and puts them into the log with the next reaction (`Findings`), so they must fit into a
+    /// command.
     private static let bytesMaximum = 256 << 10
 
     private struct Emoji: Hashable, Sendable {
@@ -27,7 +30,7 @@ struct StandingReactions: Hashable, Sendable {
         }
     }
 
-    /// In the order in which they were set.
+    /// In the order in which they were first added to the message.
     private var emojis: [Emoji] = []
 
     init() {}
@@ -66,7 +69,8 @@ struct StandingReactions: Hashable, Sendable {
 
     // MARK: Showing
 
-    /// Emojis and users in the order in which they were set, but the reader first.
+    /// The reactions as `reader` sees them. Emojis and their users are in the order in which they
+    /// were added, except that the reader comes first among an emoji's users.
     func shown(to reader: UserID) -> [Reaction] {
         let chosen = chosenEmojis()
         return emojis.indices.compactMap { index in
@@ -136,6 +140,7 @@ extension Bytes {
         var rest: [UInt8] = []
         for byte in array {
             rest.append(byte)
+            // The two selectors are the bytes EF B8 8E and EF B8 8F.
             if byte | 1 == 0x8F, rest.suffix(3).dropLast() == [0xEF, 0xB8] { rest.removeLast(3) }
         }
         return Bytes(rest)

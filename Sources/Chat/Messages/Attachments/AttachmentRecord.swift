@@ -2,21 +2,24 @@ internal import Base
 internal import MessageWire
 
 /// One attachment: its parts, and the claims and holds that keep it alive. A claim says that a
-/// place, such as a chat, uses the attachment. A hold keeps it while a call is undecided.
+/// place, such as a chat, uses the attachment. A hold keeps it while a call that wants to use it,
+/// such as a send, is neither accepted nor refused.
 ///
 /// - The place of each hold has a claim.
-/// - A claim with the time zero is **lapsed**: no accepted call has made it. Unless it has a hold,
-///   a claim for a new place can displace it. The leader's next check of claims removes it if its
-///   place does not use the attachment.
+/// - A claim with the time zero is **lapsed**: it was added only for a hold, and no accepted call
+///   has confirmed it. Once its place has no hold, a claim for a new place can displace it. The
+///   leader checks claims from time to time, and removes this one if its place does not use the
+///   attachment.
 struct AttachmentRecord: Sendable {
     struct Hold: Sendable {
+        /// Identifies the call that has taken the hold.
         let ticket: HoldTicket
         let place: AttachmentPlace
         let time: WallTime
     }
 
-    /// This bit in the count of claims says that `created` and the holds follow. A record from
-    /// format 2 thus keeps its bytes.
+    /// This bit in the encoded count of claims says that `created` and the holds follow. A record
+    /// without them is thus encoded exactly as in cluster format 2.
     private static let timesBit: UInt32 = 1 << 31
 
     let upload: Upload
@@ -63,6 +66,8 @@ struct AttachmentRecord: Sendable {
         return true
     }
 
+    /// Makes room for one more claim, if necessary by dropping a lapsed one. Returns false if it
+    /// cannot.
     private mutating func makeRoom() -> Bool {
         guard claims.count >= AttachmentClaim.countMaximum else { return true }
         guard let lapsed = claims.firstIndex(where: { $0.time == .zero && !isHeld($0.place) })
@@ -79,6 +84,8 @@ struct AttachmentRecord: Sendable {
         holds.removeAll { $0.place == place && $0.time < end }
     }
 
+    /// Removes the place's holds and its claim, as far as they were made before `end`. A newer hold
+    /// keeps the claim.
     mutating func release(_ place: AttachmentPlace, madeBefore end: WallTime) {
         dropHolds(of: place, before: end)
         guard !isHeld(place) else { return }

@@ -1,7 +1,11 @@
 internal import Base
 internal import MessageWire
 
-/// The attachments that a group stores.
+/// The attachments that a message group stores.
+///
+/// An attachment lives as long as it has a claim: a reference from a place that uses it, such as a
+/// chat's messages. A hold is a temporary reference, taken while a call that wants to use the
+/// attachment is undecided. The reply `marked` means plain success.
 struct AttachmentTable: Sendable {
     private struct Owner: Equatable, Sendable {
         var usedBytes: UInt64 = 0
@@ -14,14 +18,14 @@ struct AttachmentTable: Sendable {
     /// limits memory and the number of files.
     static let smallBytes = 64 << 10
     private static let smallPartsMaximum = 16
-    /// Each part counts this much more than its size towards the next flush, because it is a
-    /// separate file to write.
+    /// A flush is due when enough bytes have collected. Each part counts as this much more than its
+    /// size, because it is a separate file to write.
     private static let partOverheadBytes = 16 << 10
     /// How long a hold delays the release of an expired attachment. It is longer than a request may
     /// take by default.
     private static let holdSeconds = 15
-    /// This bit in the count of `removed` says that a `BucketLedger` follows. A group without a
-    /// bucket thus keeps the bytes of format 4.
+    /// This bit in the encoded count of `removed` says that a `BucketLedger` follows. The table of
+    /// a group without a bucket is thus encoded exactly as in cluster format 4.
     private static let bucketBit: UInt32 = 1 << 31
 
     private(set) var records = AttachmentRecords()
@@ -29,9 +33,12 @@ struct AttachmentTable: Sendable {
     private(set) var unwritten = SortedMap<AttachmentPart, Bytes>()
     /// The flushed parts of deleted attachments, until a flush removes their files.
     private(set) var removed: [AttachmentPart] = []
-    /// It is derived from the records, so snapshots do not contain it.
+    /// The quota and the uploads of each owner. This is derived from the records, so snapshots do
+    /// not contain it.
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
+    /// The size of the parts since the last flush, each with `partOverheadBytes`. It counts towards
+    /// the size at which the next flush is due.
     private(set) var openBytes = 0
     /// Boxed, so that a group without a bucket stays small.
     private var boxedBucket: Boxed<BucketLedger?> = Boxed(nil)
@@ -40,6 +47,7 @@ struct AttachmentTable: Sendable {
 
     var isEmpty: Bool { records.isEmpty && removed.isEmpty && bucket == nil }
 
+    /// Which parts are in the S3 bucket for old attachments; nil if the group uses no bucket.
     var bucket: BucketLedger? {
         get { boxedBucket.read { $0 } }
         _modify { yield &boxedBucket.value }
@@ -48,7 +56,8 @@ struct AttachmentTable: Sendable {
     /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     func isCold(_ part: AttachmentPart) -> Bool { bucket?.isCold(part) == true }
 
-    /// The share of `storedBytes` that only the bucket has.
+    /// The share of `storedBytes` that only the bucket has. It counts as 0 once the parts are being
+    /// fetched back to the disks, because the bucket is being turned off.
     var coldBytes: Int {
         guard let bucket, !bucket.isReturning else { return 0 }
         return storedBytes - bucket.localBytes
@@ -110,6 +119,8 @@ struct AttachmentTable: Sendable {
         }
     }
 
+    /// Adds a claim or a hold to a completely uploaded attachment. `add` returns false if there are
+    /// too many.
     private mutating func keep(
         _ id: AttachmentID, ifFits add: (inout AttachmentRecord) -> Bool
     ) -> MessageReply {
@@ -132,9 +143,9 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    /// Releases the claims of expired messages. It also releases the upload's own claim, which
-    /// would keep the attachment for a day. A place with a recent hold keeps its claim, because a
-    /// new message may be on its way there.
+    /// Releases the claims of expired messages. It also releases the claim `upload`, which by
+    /// default keeps a new attachment for a day, so that its owner has time to use it. A place with
+    /// a recent hold keeps its claim, because a new message may be on its way there.
     mutating func release(_ files: ExpiredFiles, flush: UInt64) {
         let end = files.order.through
         for claim in files.claims {
@@ -178,6 +189,7 @@ struct AttachmentTable: Sendable {
         return isSmall && record.parts.count >= smallPartsMaximum ? .chunkTooShort : nil
     }
 
+    /// What the attachment counts towards its owner's quota.
     private static func charge(for upload: Upload) -> UInt64 {
         UInt64(max(Int(upload.bytesCount), smallBytes))
     }
@@ -200,10 +212,10 @@ struct AttachmentTable: Sendable {
             $0.claim(for: .upload, at: time)
         }
         storedBytes += bytes.count
-        hold(bytes, of: part)
+        addUnwritten(bytes, of: part)
     }
 
-    private mutating func hold(_ bytes: Bytes, of part: AttachmentPart) {
+    private mutating func addUnwritten(_ bytes: Bytes, of part: AttachmentPart) {
         unwritten[part] = bytes
         openBytes += bytes.count + Self.partOverheadBytes
     }
@@ -246,7 +258,9 @@ struct AttachmentTable: Sendable {
             kept.records[id] = record
             kept.count(record, as: id)
         }
-        for (part, bytes) in unwritten where isKept(part.attachment) { kept.hold(bytes, of: part) }
+        for (part, bytes) in unwritten where isKept(part.attachment) {
+            kept.addUnwritten(bytes, of: part)
+        }
         kept.removed = removed.filter { isKept($0.attachment) }
         if let bucket { kept.bucket = bucket.keeping(partitions) }
         return kept
@@ -327,7 +341,7 @@ struct AttachmentTable: Sendable {
                 guard part.flush > flush else { continue }
                 let bytes = try reader.readRaw(part.range.count)
                 try reader.expect(part.matches(bytes), "the bytes of \(id)")
-                hold(bytes, of: part)
+                addUnwritten(bytes, of: part)
             }
             try reader.expect(records[id] == nil, "\(id) twice")
             records[id] = record

@@ -2,12 +2,16 @@ internal import Base
 internal import MessageWire
 
 /// Records which messages of a message group have attachments, after all edits and deletions.
+///
+/// That decides who may download an attachment, and whether a chat still needs its claim, the
+/// reference that keeps the attachment alive for that chat.
 struct AttachmentUses: Sendable {
     struct Message: Sendable {
         let sender: UserID
         let attachments: [AttachmentID]
-        /// Nil for a message from before format 3, until the leader looks up its time because a
-        /// retention is set.
+        /// When the message was sent, and when it expires. Nil for an "undated" message, which was
+        /// recorded before format 3. If the operator sets a retention, the leader looks up its
+        /// time.
         var lifetime: Lifetime?
     }
 
@@ -46,6 +50,7 @@ struct AttachmentUses: Sendable {
     init() {}
 
     var isEmpty: Bool { messages.isEmpty }
+    /// The number of pairs of a message and one of its attachments.
     var count: Int { places.count }
     var memoryBytes: Int { messages.memoryBytes + places.memoryBytes + expiring.memoryBytes }
 
@@ -104,6 +109,7 @@ struct AttachmentUses: Sendable {
         return found
     }
 
+    /// Gives an undated message the time that the leader has looked up.
     mutating func date(_ place: EntryPlace) {
         guard var dated = message(place.seq, in: place.chat), dated.lifetime == nil else { return }
         dated.lifetime = Lifetime(start: place.time)
@@ -125,6 +131,8 @@ struct AttachmentUses: Sendable {
     /// message needs.
     mutating func removeAll(purgedBy expiry: Expiry) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []
+        // The operator's retention can end any message. If no purge has applied one, only the
+        // messages in `expiring` can have been destroyed.
         let hadRetention = expiry.horizons.contains { $0.sentThrough != .distantPast }
         for position in (hadRetention ? messages : expiring).keys {
             let (chat, seq) = (position.chat, position.seq)

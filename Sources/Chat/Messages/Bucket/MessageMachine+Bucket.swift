@@ -1,8 +1,14 @@
 public import Base
 public import MessageWire
 
-/// The commands and queries about the bucket for old attachments. Which attachment parts the disks
-/// must keep changes only at flushes.
+/// The commands and queries about the bucket for old attachments. The group's `BucketLedger`
+/// records the state of each attachment part. A part is first local, then copied to the bucket, and
+/// then cold, so that the nodes may evict their files.
+///
+/// While the bucket is being turned off (`isLeaving`), the replicas fetch the cold parts back
+/// (`isReturning`). Parts become cold, and that fetching begins, only at a flush.
+///
+/// `BucketCommand` explains each command and step. The reply `marked` means plain success.
 extension MessageMachine {
     /// Do not hold on to this value, or the next change must copy the whole ledger.
     public var bucketLedger: BucketLedger? { attachments.bucket }
@@ -30,7 +36,8 @@ extension MessageMachine {
         attachments.bucket.map { attachments.parts(where: $0.isCold) } ?? []
     }
 
-    /// The objects that wait for their first or second deletion.
+    /// The objects that wait for their first or second deletion. Each object is deleted twice,
+    /// because an earlier leader's upload may arrive late and recreate it.
     public var partsPendingDeletion: [AttachmentPart] {
         attachments.bucket.map { ($0.pendingDeletion.all + $0.deleted.all).sorted() } ?? []
     }
@@ -38,6 +45,7 @@ extension MessageMachine {
     /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     public func isCold(_ part: AttachmentPart) -> Bool { attachments.isCold(part) }
 
+    /// Whether the part's object in the bucket is needed, is to be deleted, or belongs to nothing.
     public func standing(of part: AttachmentPart) -> PartStanding {
         guard let ledger = attachments.bucket, isHere(part.attachment.route) else {
             return .unknown
@@ -50,8 +58,8 @@ extension MessageMachine {
         return part.flush <= lastFlush.number ? .stray : .unknown
     }
 
-    /// The cold parts among the next page of parts, and where the following page begins; nil after
-    /// the last.
+    /// Looks at up to `BucketCommand.partsMaximum` parts from `start` on. Returns the cold ones
+    /// among them, and where the next page begins; `next` is nil after the last page.
     public func coldPage(from start: PartCursor) -> (parts: [AttachmentPart], next: PartCursor?) {
         guard let ledger = attachments.bucket else { return ([], nil) }
         var (parts, left, offset) = ([AttachmentPart](), BucketCommand.partsMaximum, UInt32(0))
@@ -153,6 +161,11 @@ extension MessageMachine {
         return ledger
     }
 
+    /// Detaches the state of a backup from its cluster's bucket, and returns whether that changed
+    /// it.
+    ///
+    /// - Parameter address: a bucket and key prefix that no cluster owns yet, which gets the cold
+    ///   parts. With nil, all parts belong on the nodes' disks.
     @discardableResult
     public mutating func replaceBucket(with address: String?) -> Bool {
         guard address != nil || attachments.bucket != nil else { return false }
@@ -164,7 +177,9 @@ extension MessageMachine {
 
     // MARK: Flushes
 
-    /// Call it for each flush.
+    /// Call it for each flush. If a command has ordered the flush, the copied parts become cold.
+    /// While the bucket is being turned off, the first such flush instead makes the replicas fetch
+    /// the cold parts, and the second drops the ledger.
     mutating func flushBucketLedger(_ flush: UInt64, into changes: inout FlushChanges) {
         guard var ledger = attachments.bucket else { return }
         if ledger.isFlushOrdered {
@@ -182,7 +197,7 @@ extension MessageMachine {
         changes.bucket = ledger.address
     }
 
-    /// Fills in the parts that the disks need.
+    /// Sets `contents.parts` to the flushed parts that each replica must have on its disk.
     func listParts(in contents: inout FlushedContents) {
         contents.bucket = attachments.bucket?.address
         guard let ledger = attachments.bucket, !ledger.isReturning else {
@@ -198,11 +213,11 @@ extension MessageMachine {
     func checkBucket() {
         guard let ledger = attachments.bucket else { return }
         let listed = (ledger.local.all + ledger.copied.all).sorted()
-        invariant(listed == attachments.parts { !isCold($0) }, "a local part has no record")
+        invariant(listed == attachments.parts { !isCold($0) }, "the ledger lists an unknown part")
         let wrong = attachments.parts { part in
             ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part)
                 || part.flush > lastFlush.number && !ledger.local.contains(part)
         }
-        invariant(wrong.isEmpty, "\(wrong) are doomed while they live, or copied before their seal")
+        invariant(wrong.isEmpty, "\(wrong) are in use but pending deletion, or copied unflushed")
     }
 }

@@ -7,8 +7,10 @@ internal import MessageWire
 /// Each flush adds about 12 bytes for each message that was edited since the previous flush,
 /// however often it was edited.
 struct ReplacedTexts: Sendable {
-    /// By flush, for each message: its chat, its position and its `AmendedState`.
+    /// By the number of a flush, a record for each message that was edited since the flush before:
+    /// its chat, its `seq` and its `AmendedState`, which names the newest edit of each field.
     private(set) var flushed = SortedMap<UInt64, Bytes>()
+    /// The messages that were edited since the last flush.
     private var open = BucketedMap<ChatID, SortedMap<SequenceNumber, AmendedState>>()
 
     init() {}
@@ -20,6 +22,7 @@ struct ReplacedTexts: Sendable {
         open.update(chat) { $0[seq] = state }
     }
 
+    /// Whether the message was edited after the flush with this number.
     func hasRecord(of seq: SequenceNumber, in chat: ChatID, after flush: UInt64)
         throws(DecodeFailure)
         -> Bool
@@ -39,6 +42,7 @@ struct ReplacedTexts: Sendable {
         open = BucketedMap()
     }
 
+    /// The records of the chats in these partitions, for a successor in a split.
     func keeping(_ partitions: PartitionRange) throws(DecodeFailure) -> ReplacedTexts {
         var kept = ReplacedTexts()
         func keep(_ chat: ChatID, _ seq: SequenceNumber, _ state: AmendedState) {
@@ -93,7 +97,8 @@ extension ReplacedTexts: ByteCodable {
 
 extension ChatEntry {
     /// A copy of a message or an edit without the content that later edits have replaced; nil if
-    /// they have replaced nothing. The hash keeps the chat's digests right.
+    /// they have replaced nothing. The copy keeps the hash of the original content, so that the
+    /// chat's digests can still be verified.
     func withoutContent(replacedIn state: AmendedState) -> ChatEntry? {
         func isReplaced(by edit: SequenceNumber?) -> Bool { seq < edit ?? .zero }
         guard isReplaced(by: state.edit) else { return nil }

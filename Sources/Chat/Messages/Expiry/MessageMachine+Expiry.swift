@@ -1,12 +1,21 @@
 public import Base
 public import MessageWire
 
+// The commands that purge expired messages and release their attachments.
+//
+// A leader orders a purge, and the next flush gives it a horizon: the times up to which it destroys
+// messages. A purge *covers* the messages within its horizon. If log time jumps ahead by more than
+// a day, the clocks may be wrong, so these purges wait until an operator confirms the time. A claim
+// is the reference that keeps an attachment alive for a chat. The reply `marked` means plain
+// success.
+
 extension MessageMachine {
     /// The most attachments, or messages with attachments, in one command.
     private static let expiryBatchMaximum = 2_048
     /// How far the log times of two groups may differ.
     private static let groupSkewSeconds = 5
 
+    /// Sets the time by which queries hide expired messages.
     public mutating func setQueryTime(_ time: WallTime) {
         chats.queryTime = time
     }
@@ -23,7 +32,9 @@ extension MessageMachine {
         return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
     }
 
-    /// Whether the group needs `ExpiryCommand.tick`.
+    /// Whether the group needs `ExpiryCommand.tick`, a command that only moves log time. It does
+    /// after a change of the retention, if `needsDates`, if the files of deleted attachments wait
+    /// for a later log time, and once an hour while messages can expire.
     public func wantsTick(at now: WallTime) -> Bool {
         let schedule = chats.erasures.schedule
         guard schedule.retentionSeconds == chats.retentionSeconds, !needsDates else { return true }
@@ -32,13 +43,14 @@ extension MessageMachine {
         return schedule.isActive && !hour.contains(applied.time)
     }
 
-    /// The next batch of claims to release, because a purge has destroyed their messages or their
-    /// chats were deleted. `unused` leaves out the attachments that their chats have used again
-    /// since.
+    /// The next batch of claims to release (`listed`), because a purge has destroyed their messages
+    /// or their chats were deleted. `unused` leaves out the attachments that their chats have used
+    /// again since.
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
         guard let files = chats.erasures.expiredFiles else { return nil }
         let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
-        // A late retry of a message may have claimed its attachment again after the purge.
+        // Only claims from before `order.through` are released. A late retry of a message may have
+        // renewed its claim after the purge, so that time must keep up with log time.
         var order = files.order
         order.through = max(order.through, applied.time.advanced(bySeconds: -Self.groupSkewSeconds))
         return (listed, ExpiredFiles(listed.filter(isUnused), by: order))
@@ -53,6 +65,7 @@ extension MessageMachine {
             if chats.erasures.schedule.take(order, at: applied.time) {
                 chats.erasures.recordRemoval(at: applied.time, under: rules)
             }
+            // An operator's order also goes to the groups with the attachments of deleted chats.
             chats.erasures.passOn(order)
             chats.erasures.orderPurge()
         case .purgeExpired(let order): _ = chats.erasures.schedule.take(order, at: applied.time)
@@ -66,6 +79,7 @@ extension MessageMachine {
             }
         case .releaseFiles(let files):
             release(files)
+            // A claim stays while a new message with the attachment may be on its way.
             if files.claims.contains(where: attachments.has) {
                 return .refused(.tooSoon(afterMilliseconds: 1_000))
             }
@@ -87,13 +101,14 @@ extension MessageMachine {
     /// Schedules a purge at `end` for data that the next flush writes, or that no history file
     /// contains.
     mutating func planPurge(at end: WallTime) {
+        // Older rules give 0, with which the purge rewrites all history files.
         let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
         chats.erasures.schedule.record(end: end, inFlush: flush)
     }
 
-    /// If a purge of expired messages was ordered, gives this flush its horizon, and lists the
-    /// attachments whose last message the horizon covers. Returns the lowest flush that the purge
-    /// must rewrite.
+    /// If a purge of expired messages was ordered, gives this flush its horizon, and adds to
+    /// `expiredFiles` the attachments whose last message the purge destroys. Returns the number of
+    /// the oldest flush whose history file the purge must rewrite.
     mutating func expire(byFlush number: UInt64) -> UInt64? {
         guard let due = chats.erasures.schedule.flush(number, at: applied.time) else { return nil }
         let claims = uses.removeAll(purgedBy: chats.expiry)
@@ -107,8 +122,8 @@ extension MessageMachine {
         guard attachments.records.count < before else { return }
         // The write-ahead log may still have the bytes, and only a purge replaces its files. The
         // attachments of a deleted chat are purged like deleted texts, which needs no schedule and
-        // does not stop when the clocks jump. If they share a list with expired attachments, they
-        // are scheduled with those.
+        // does not stop when the clocks jump. But if they came in one command with expired
+        // attachments, they are scheduled with those.
         let isDeletion = files.order.isForDeletion && rules.has(.deletedChats)
         guard files.order.isByOperator || isDeletion else {
             return planPurge(at: applied.time)
@@ -119,10 +134,11 @@ extension MessageMachine {
 
     // MARK: Attachments from before format 3
 
+    /// Whether a retention is set, and the state lacks the times of some messages with attachments.
     var needsDates: Bool { chats.retentionSeconds > 0 && uses.undatedCount > 0 }
 
-    /// The lookup that turns a `tick` into a `date`; nil unless a retention is set and some message
-    /// with attachments lacks its time.
+    /// A read of the missing times, whose result is the command `date`. The leader proposes that in
+    /// place of a `tick`. Nil unless `needsDates`.
     var dateLookup: MachineResponse? {
         guard needsDates else { return nil }
         let sources = uses.undated(limit: Self.expiryBatchMaximum).compactMap { chat, messages in
@@ -136,6 +152,7 @@ extension MessageMachine {
 private struct DateLookup: HistoryReading {
     let sources: [(history: ChatHistory, messages: [SequenceNumber])]
 
+    /// The reply if a history file cannot be read.
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

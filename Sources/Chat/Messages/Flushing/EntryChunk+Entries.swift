@@ -10,18 +10,22 @@ internal import MessageWire
 ///     message  the same, then length and bytes of what follows the text in memory
 ///     other    length and bytes of what follows the sender in memory
 ///     expired  the id as above, the hash of the content (8 bytes)
+///
+/// The digest is the chat's running hash. The id is the message's client id. "In memory" means the
+/// entry's bytes as `ChatEntry.encodeContent` writes them.
 extension EntryChunk {
     enum Form: UInt8, ByteCodable {
+        /// A message with only a text, a message with further fields, and any other entry.
         case plain = 0, message = 1, other = 2
         /// What a purge leaves of an expired message, unless it is a reply in a thread or was
-        /// changed by the app's check.
+        /// changed by the app's check. `expiredImport` is for a message that was imported.
         case expired = 3, expiredImport = 4
 
         var isExpired: Bool { self == .expired || self == .expiredImport }
     }
 
-    /// A chunk ends with the entry that reaches this size. It is small, because reading a page
-    /// unpacks whole chunks.
+    /// A chunk ends with the entry that reaches this size. It is small, because reading a few
+    /// entries for a client unpacks whole chunks.
     private static let bytesMaximum = 2 << 10
 
     /// Packs entries of `log` from `first` on.
@@ -89,7 +93,8 @@ extension EntryChunk {
         writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
     }
 
-    /// The entry at a known position. Those before it are neither decoded nor hashed.
+    /// The entry at `position.head`. The position supplies its count of messages and its digest, so
+    /// the entries before it are neither decoded nor hashed.
     ///
     /// - Precondition: the chunk contains `position.head`.
     func entry(at position: ChatPosition) throws(DecodeFailure) -> ChatEntry {
@@ -109,7 +114,7 @@ extension EntryChunk {
 
     /// The same entries with the same digests, but some with less content.
     ///
-    /// - Parameter purged: what remains of an entry; nil if all of it does.
+    /// - Parameter purged: returns what remains of an entry, or nil to keep it unchanged.
     func replacingEntries(by purged: (ChatEntry) -> ChatEntry?) throws(DecodeFailure) -> EntryChunk
     {
         var (scanner, writer) = (try ChunkScanner(self), ByteWriter(reserving: bytes.count))

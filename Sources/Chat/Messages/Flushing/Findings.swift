@@ -4,11 +4,12 @@ internal import MessageWire
 internal import Settings
 
 /// What flushed entries say about a command, such as whether it is a retry. `apply` cannot wait for
-/// a disk. So the leader reads the history files first, and puts these findings in front of the
-/// command in the log.
+/// a disk. So the leader reads the history files first, and writes these findings into the same log
+/// entry as the command.
 struct Findings: Sendable {
     /// The entry that an earlier attempt of a post has added.
     struct Original: Sendable {
+        /// Whether the post has the same content as that entry.
         enum Match: UInt8, ByteCodable {
             case different = 0, same = 1
             /// The app's check has changed the entry.
@@ -21,7 +22,8 @@ struct Findings: Sendable {
         let match: Match
     }
 
-    /// The `ord`, or count of messages, at a position that is marked as read.
+    /// For a `seq` that the command marks as read, its `ord`: the number of messages in the chat up
+    /// to and including that entry.
     struct Ordinal: Sendable {
         let chat: ChatID
         let seq: SequenceNumber
@@ -31,15 +33,18 @@ struct Findings: Sendable {
     /// A log entry that begins with this tag has findings, and then the bytes of a
     /// `MessageCommand`.
     static let commandTag: UInt8 = 6
-    /// Like `commandTag`, with `amendments` after the other findings.
+    /// Like `commandTag`, with the field `amendments` after the other findings.
     static let amendmentsTag: UInt8 = 97
 
     var original: Original?
-    /// Whether the message that a post `follows` was found among the flushed entries.
+    /// Whether the sender's previous message, which a post names in `follows`, was found among the
+    /// flushed entries.
     var hasPrevious = false
-    /// The message that a post amends, or the first message of its thread, if that message is
-    /// flushed.
+    /// The message that a post edits, deletes, pins or reacts to, or the first message of its
+    /// thread, if that message is flushed.
     @OnHeap var target: TargetState?
+    /// What the history files have about the earlier edits, reactions and replies of that message.
+    /// Most of it is nodes of the chat's `AmendmentTree`.
     @OnHeap var amendments: FlushedAmendments?
     /// One item for each entry of an import, or empty.
     var imported: [Imported] = []
@@ -99,12 +104,12 @@ extension ChatEntry {
                 && EntryDigest.bodyHash(of: self) == EntryDigest.bodyHash(of: sent)
         }
         let hasSameBody = sent.body.map { body?.isSame(as: $0) == true } ?? true
-        return hasSameBody && from == sent.from && unspelledDetails == sent.unspelledDetails
+        return hasSameBody && from == sent.from && comparableDetails == sent.comparableDetails
     }
 
     /// The details in a form that is equal for an entry and its post. It leaves out variation
     /// selectors in an emoji, and the details that the chat itself adds.
-    private var unspelledDetails: [EntryDetail] {
+    private var comparableDetails: [EntryDetail] {
         guard let amendment, case .react(let emoji, let isOn) = amendment.action else {
             return details.filter { detail in
                 switch detail {

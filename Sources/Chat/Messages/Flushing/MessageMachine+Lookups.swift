@@ -7,7 +7,14 @@ internal import MessageWire
 ///
 /// The lookup covers only flushed entries, which commands in flight do not change. `apply` searches
 /// the entries since the last flush itself.
+///
+/// Each `plan` function adds to a `Lookup` what one aspect of the command needs: whether it is a
+/// retry, the message that it refers to, or the number of messages up to a read position. A client
+/// id contains the time at which it was made, so most ids are too new to be flushed. A chat
+/// `isOpen` if a command has touched it since the last flush.
 extension MessageMachine {
+    /// The chat whose commands must keep their order: while one of them waits for its lookup, the
+    /// later ones wait too. Nil if the command may overtake others.
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
         if let chat = command.withUnsafeBytes({ PlainPost($0)?.chat }) { return chat }
         return switch Self.decode(command) {
@@ -18,8 +25,12 @@ extension MessageMachine {
         }
     }
 
+    /// The command together with its `Findings`, or the read that a worker must do to get them. Nil
+    /// if the command needs nothing from flushed entries.
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         guard chats.lastFlush.number > 0 else { return nil }
+        // A shortcut for a post with only a text, which avoids decoding it. It needs no lookup
+        // unless it, or the sender's previous message that it names (`follows`), may be flushed.
         let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
             guard let post = PlainPost($0), post.seen == nil else { return nil }
             return (post.chat, post.key, post.follows)
@@ -60,6 +71,8 @@ extension MessageMachine {
         case .importEntries(let batch): plan(batch, in: &lookup)
         case .follow(let choice):
             plan(target: choice.thread, of: choice.chat, by: choice.user, for: nil, in: &lookup)
+        // A tick only moves log time forward. But if a retention is set, and the state lacks the
+        // times of old messages with attachments, the leader reads and proposes those instead.
         case .expiry(.tick): return dateLookup
         case .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: break
         }
@@ -118,6 +131,9 @@ extension MessageMachine {
         if search.start.time >= search.since { lookup.searches.append(search) }
     }
 
+    /// `hasTree`, here and below, says whether the chat indexes its edits, deletions, reactions and
+    /// pins in a tree, as from format 3 on. The lookup then reads the tree's paths to their
+    /// targets.
     private func plan(_ batch: EntryImport, in lookup: inout Lookup) {
         chats.withChat(batch.chat) { state, isOpen -> Void? in
             guard !state.isDeleted else { return () }
@@ -136,7 +152,8 @@ extension MessageMachine {
         lookup.isNeeded = lookup.imported != nil || lookup.amendments != nil
     }
 
-    /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
+    /// - Parameter post: the reply, edit, deletion, reaction or pin; nil if the user follows the
+    ///   target's thread.
     private func plan(
         target: SequenceNumber, of chat: ChatID, by user: UserID, for post: Post?,
         in lookup: inout Lookup
@@ -144,6 +161,7 @@ extension MessageMachine {
         let extras = post?.extras
         chats.withChat(chat) { state, isOpen -> Void? in
             let flushed = isOpen ? state.entries.base : state.entries.end
+            // A chat whose pins are full drops those of expired messages, so these must be read.
             let needsRoom =
                 extras?.amendment?.action == .pin(isOn: true)
                 && state.pins.count >= Amendment.pinsMaximum && chats.expiry.isUsed
@@ -160,6 +178,7 @@ extension MessageMachine {
                     tellsImports: rules.has(.importedTargets))
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
+            // An edit that replaces only one of `mentions` and `mentionsAll` keeps the other.
             let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             path.mayBeginThread =
@@ -178,6 +197,8 @@ extension MessageMachine {
     ) {
         let history: ChatHistory? = chats.withChat(chat) { state, isOpen in
             let flushed = isOpen ? state.entries.base : state.entries.end
+            // `lastOther` is the last flushed entry that is not a message. From there on, the
+            // number of messages up to `seq` can be calculated without a read.
             guard seq < flushed.lastOther, let member = state.memberIndex(of: user),
                 seq > state.members[member].read
             else { return nil }
@@ -189,7 +210,8 @@ extension MessageMachine {
     }
 }
 
-/// Completes a command with its `Findings`.
+/// Reads what a command needs from history files, and puts these `Findings` in front of it. `load`
+/// reads from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct Lookup: HistoryReading {
     /// Reads a chat backwards for a message.
     struct IDSearch: Sendable {
@@ -251,8 +273,10 @@ struct Lookup: HistoryReading {
     /// On the heap, so that the lookup of a plain message stays small.
     @OnHeap var amendments: AmendmentLookup?
     var imported: ImportLookup?
+    /// The read positions for which the number of messages up to there must be read.
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
+    /// The reply if a history file cannot be read.
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

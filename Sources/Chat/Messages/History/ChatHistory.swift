@@ -5,17 +5,20 @@ internal import MessageWire
 /// All entries of a chat at one moment: references to those in memory, and where the others are.
 struct ChatHistory: Sendable {
     let chat: ChatID
+    /// The newest entries that are in memory.
     let newest: EntryLog
-    /// The flushed logs that are still in memory, the newest first. All earlier entries are only in
-    /// history files.
+    /// Entries that a flush has taken but that are still in memory, the newest log first. All
+    /// earlier entries are only in history files.
     let older: [EntryLog]
-    /// The erased users, whose texts are withheld.
+    /// The erased users, whose texts are withheld, each with the number of the first flush after
+    /// the erasure.
     let erased: SortedMap<UserID, UInt64>
     let expiry: Expiry
     /// Whether the chat is deleted, so that the content of all entries is withheld.
     var isDeleted = false
 
     var end: ChatPosition { newest.end }
+    /// The `seq` of the newest entry.
     var head: SequenceNumber { newest.head }
     /// The position up to which entries are only in history files.
     var flushedEnd: ChatPosition { older.last?.base ?? newest.base }
@@ -37,6 +40,9 @@ struct ReadableChat: Sendable {
 
 /// Reads entries of one chat. It keeps the last block that it has read from a history file, so
 /// neighbouring entries cost no further read.
+///
+/// A block has several chunks, each with consecutive entries of one chat. `load` reads from the
+/// history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct EntryCursor {
     let history: ChatHistory
     private var block: [EntryChunk] = []
@@ -48,6 +54,9 @@ struct EntryCursor {
 
     init(_ history: ChatHistory) { self.history = history }
 
+    /// The entry as readers may see it: without its content if that is erased or has expired, or if
+    /// the chat is deleted. Later edits are not applied.
+    ///
     /// - Precondition: `0 < seq <= history.head`.
     mutating func entry(
         at seq: SequenceNumber, _ load: ChunkLoader
@@ -132,7 +141,8 @@ struct EntryCursor {
         FlushedPlace(chat: history.chat, seq: seq, flush: history.flushedEnd.flush)
     }
 
-    /// The first position in `range` whose entry `isBefore` rejects, or the end of the range.
+    /// Binary search: the first `seq` in `range` for whose entry `isBefore` is false, or the end of
+    /// the range.
     mutating func lowerBound(
         in range: Range<UInt64>, _ load: ChunkLoader, where isBefore: (ChatEntry) -> Bool
     ) throws(FlushedPlace) -> UInt64 {
@@ -149,7 +159,8 @@ struct EntryCursor {
     }
 }
 
-/// A query that reads entries. It holds references to them, so a worker can answer it.
+/// A query that reads entries. It holds its own references to the entries in memory, so a worker
+/// thread can answer it while the state machine goes on.
 protocol EntryReading: HistoryReading {
     /// Whether the work is small enough for the node's main thread, if the entries are in memory.
     var isQuick: Bool { get }
@@ -162,6 +173,7 @@ protocol EntryReading: HistoryReading {
 
 extension EntryReading {
     var openBytes: Int { 0 }
+    /// The answer if a history file cannot be read.
     var refusal: Bytes { MessageAnswer.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes { try answer(load).encoded() }

@@ -1,10 +1,14 @@
 internal import Base
 internal import MessageWire
 
-/// Steps from one entry of a page to the next, past those that the page leaves out.
+/// Steps through the entries for a page, which is the answer to one read of a chat's history, and
+/// skips those that the page leaves out. `load` reads from the history files. If an entry cannot be
+/// read, the methods throw where it is stored (`FlushedPlace`).
 struct PageOrder {
+    /// The positions (`seq`) that the page may have.
     let range: ClosedRange<UInt64>
     let isOnlyMessages: Bool
+    /// Whether the page leaves out the replies in threads.
     let skipsReplies: Bool
     /// For the page of a thread: all entries that it may have, ascending.
     var listed: [UInt64]?
@@ -48,9 +52,10 @@ struct PageOrder {
         return try cursor.lastMessage(upTo: SequenceNumber(start - 1), load)?.rawValue ?? 0
     }
 
-    /// The first entry of the page after `seq`, skipping replies in threads. A `ReplyStreak` points
-    /// only backwards. So this probes positions ever further ahead and looks back from each, which
-    /// skips n replies in about 2 log n steps.
+    /// The first entry of the page after `seq`, skipping replies in threads. Consecutive replies
+    /// form a streak. Each reply stores where its streak begins (`ReplyStreak`), but not where it
+    /// ends. So this probes positions ever further ahead and looks back from each, which skips n
+    /// replies in about 2 log n steps.
     private func firstOutsideThreads(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64? {

@@ -3,8 +3,9 @@ internal import ChatTypes
 internal import MessageWire
 
 // After a recovery or a restore, a repair makes a chat's members and settings equal to those in its
-// membership group. It consists of ordinary changes, so clients see ordinary entries. Together they
-// count as one version, that of the repair.
+// membership group. It consists of ordinary changes, so clients see ordinary entries. Each change
+// of a chat normally has a version of its own, but these together count as one version, that of the
+// repair. A `ChatImage` is a chat's members and settings.
 extension MessageMachine {
     /// The most changes that one repair command makes, because the effect of each has a list of all
     /// members.
@@ -16,9 +17,11 @@ extension MessageMachine {
         _ change: MembershipChange, to image: ChatImage, into effects: inout [AppliedChange]
     ) -> MessageReply {
         let (chat, before) = (change.chat, membersVersion(of: change.chat))
+        // A group whose rules are too old to name a timeline accepts no repair.
         guard timeline != nil, change.version > 0,
             change.version - min(before, change.version) <= ChatImage.skippedVersionsMaximum
         else { return .refused(.invalidField("version")) }
+        // If the message group lacks the chat, create it first.
         if before == 0 {
             var creation = change
             creation.version = 1
@@ -30,6 +33,8 @@ extension MessageMachine {
         }
         let partition = ChatTable.partition(of: chat)
         guard let slot = chats.openSlot(of: chat, in: partition) else { return .refused(.notFound) }
+        // If the chat has this version already, the repair is a retry, and is answered like any
+        // retried change.
         guard change.version > before else {
             return chats.open[partition].chats[slot].change(
                 change, at: applied, under: rules, into: &effects)
@@ -63,8 +68,9 @@ extension ChatState {
         return image
     }
 
-    /// After a recovery in format 2, a new chat may have got the id of a lost chat. If the two have
-    /// no member in common, the new members must not read the old entries.
+    /// Takes the image's kind, direct chat or group chat. After a recovery in format 2, a new chat
+    /// may have got the id of a lost chat. If the two have no member in common, the new members
+    /// must not read the old entries.
     fileprivate mutating func takeKind(of image: ChatImage) {
         guard !image.isDeleted else { return }
         kind = image.kind
@@ -104,6 +110,7 @@ extension ChatState {
         return steps
     }
 
+    /// The changes that block, unblock or silence the user as the image says.
     private func rights(of user: UserID, in image: ChatImage) -> [MembershipChange.Action] {
         var steps: [MembershipChange.Action] = []
         let mayWrite = !image.blocked.contains(user)
@@ -116,11 +123,15 @@ extension ChatState {
         return steps
     }
 
+    /// Takes back the version that a step of a repair has used, so that the next step can use it
+    /// again. The step's change stays in force.
     fileprivate mutating func forgetLastVersion() {
         changes.removeLast()
         membersVersion -= 1
     }
 
+    /// Jumps to `version`, as if the versions in between had added no entry. `changes` has a `seq`
+    /// for each version, and these all get that of the chat's last entry.
     fileprivate mutating func skip(to version: UInt64) -> MessageReply {
         changes += repeatElement(head, count: Int(version - membersVersion))
         membersVersion = version

@@ -42,8 +42,10 @@ struct WordMatcher {
     private static let keysMaximum = 16
 
     private let words: [Word]
+    /// A buffer for the text without case and accents. It has a space after each word.
     private var folded: FoldedText
-    /// The keys that an index must have for a text that matches.
+    /// For each word, the range of keys under which a search index stores it. A text can match only
+    /// if the index has it under a key from each range.
     let keys: [ClosedRange<IndexKey>]
     /// A quick test for the longest word, which every matching text contains.
     let probe: WordProbe
@@ -57,6 +59,7 @@ struct WordMatcher {
         let given = isOneWord ? [search] : text.split { $0.isWhitespace }.map { Bytes(String($0)) }
         for word in given {
             word.withUnsafeBytes { folded.replace(with: $0) }
+            // If folding leaves nothing of the word, the result is a single space.
             if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
         }
         guard (1...Search.wordsMaximum).contains(parts.count) else { return nil }
@@ -65,6 +68,8 @@ struct WordMatcher {
         parts[parts.count - 1].removeLast()
         var keys: [ClosedRange<IndexKey>] = []
         WordIndexer.forEachWord(in: all) { beginning in
+            // Only the last word may be a prefix. So the previous word's range shrinks to its own
+            // key.
             if let whole = keys.popLast()?.lowerBound, keys.count < Self.keysMaximum - 1 {
                 keys.append(whole...whole)
             }

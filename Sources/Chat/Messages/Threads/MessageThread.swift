@@ -3,18 +3,20 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// The replies to one message that are not deleted. The chat's `AmendmentTree` stores this in the
-/// summary of that message.
+/// The replies to one message that are not deleted. The chat's index of edits and reactions
+/// (`AmendmentTree`) stores this with that message. The index numbers its changes in ascending
+/// order, and adding a reply is such a change.
 ///
-/// It has the author and the lifetime of each reply, in about 10 bytes. So it can count the replies
+/// The thread has each reply's author and lifetime, in about 10 bytes. So it can count the replies
 /// that are neither expired nor erased without reading any of them.
 struct MessageThread: Hashable, Sendable {
     struct Reply: Sendable {
         let seq: SequenceNumber
         let author: UserID
         let lifetime: Lifetime
-        /// The number under which the flushed index stores the bundle of `ReplyCopies` with this
-        /// reply.
+        /// A flush writes copies of a thread's replies side by side into the index, in bundles
+        /// (`ReplyCopies`), so that a page needs few reads. This is the number under which the
+        /// index stores the bundle with this reply.
         var bundle: UInt64
     }
 
@@ -39,7 +41,9 @@ struct MessageThread: Hashable, Sendable {
     private var authors: [Author] = []
     /// Ascending.
     private var pieces: [Piece] = []
-    /// Whether any reply has had a timer, or was exempted from a purge.
+    /// Whether any reply's `Lifetime` has more than the time of sending: an end that the chat's
+    /// timer has set, or an exemption from earlier purges, which an imported reply with an old time
+    /// needs. If not, only the operator's retention can end replies, the oldest first.
     private var hasLifetimes = false
 
     init(startedBy starter: UserID) { self.starter = starter }
@@ -63,9 +67,9 @@ struct MessageThread: Hashable, Sendable {
 
     // MARK: Changing
 
-    /// - Parameter reply: its `bundle` must be its own number in the index. If the previous reply
-    ///   is in the same piece and not flushed yet, the reply joins that reply's bundle instead.
-    /// - Parameter flushedCount: the last number in the index that is flushed.
+    /// - Parameter reply: its `bundle` must be the number of the index's change that adds it. If
+    ///   the previous reply is in the same piece and not flushed yet, it joins that reply's bundle.
+    /// - Parameter flushedCount: the number of the index's last change that is flushed.
     mutating func add(_ reply: Reply, flushedCount: UInt64) {
         var reply = reply
         let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
@@ -92,7 +96,7 @@ struct MessageThread: Hashable, Sendable {
     }
 
     /// Makes room in a full thread by dropping the purged replies. Expired replies that are not
-    /// purged yet stay, since they may come back.
+    /// purged yet stay, since they come back if a wrong clock or retention is corrected.
     mutating func removePurged(_ expiry: Expiry) {
         // Used only for lookups, so its order does not matter.
         var counts: [UserID: Int] = [:]
@@ -113,8 +117,10 @@ struct MessageThread: Hashable, Sendable {
         var (users, count, last) = (
             authors.filter { $0.count > 0 }.map(\.user), count, pieces.last?.last
         )
-        let needsOldest = history.expiry.reachesAll || lowest > .zero
+        let needsOldest = history.expiry.hasOrHadRetention || lowest > .zero
         let oldest = needsOldest ? pieces.first.map(Self.unpack)?.first : nil
+        // The stored counts hold unless a reply may be expired, erased or before `lowest`. Only
+        // then are all replies unpacked.
         if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
             || oldest?.seq ?? lowest < lowest
             || users.contains(where: { history.erased[$0] != nil })

@@ -3,8 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// Keeps the data behind unread counts in step with the chat's log: the chat's `RecentMessages`, and
-// each member's `OlderMessages`.
+// Keeps the data behind unread counts in step with the chat's log: the chat's list of its newest
+// messages (`RecentMessages`), and each member's sums of the unread messages that have left that
+// list (`OlderMessages`). Messages leave the list in batches, and those up to
+// `recent.completeAfter` have left it. A `member` of type `Int` is an index into `members`.
 extension ChatState {
     /// Switches the chat to the unread counts of format 4. That changes no count and no position.
     mutating func beginRecentMessages() {
@@ -15,13 +17,15 @@ extension ChatState {
         }
     }
 
-    /// The member's `Concerns` as `apply` knows them: at log time, and without the member's blocks
-    /// and cleared messages, which only the membership group knows.
+    /// What is relevant to the member, as far as a command can know: at log time, and without
+    /// regard to the users whom the member has blocked and the messages that the member has
+    /// cleared. Only the membership group knows those.
     func concerns(of member: Int, under rules: MessageRules) -> Concerns {
         Concerns(of: summary(for: member), erased: rules.erased, rules.expiry)
     }
 
-    /// The message at `seq` in the form that `Concerns` judges.
+    /// The fields of the message at `seq` that decide whether it is unread. A reply from before
+    /// format 4 counts as part of the main conversation.
     func message(
         at seq: SequenceNumber, by author: UserID, lasting lifetime: Lifetime,
         in thread: SequenceNumber?
@@ -47,8 +51,9 @@ extension ChatState {
         let whole = OlderMessages?(main, rules.expiry)
         for member in members.indices where members[member].unreadAfter < newest {
             let (user, read) = (members[member].user, members[member].read)
-            // A member's messages are summed before they are added, as `whole` is. Otherwise the
-            // result would depend on when the group has flushed.
+            // Both branches sum the messages first and then add the sums, so that they give the
+            // same result. They must, because the branch can depend on when the group has flushed:
+            // a flush drops from `recent` the messages that are unread for nobody.
             let unread =
                 main.allSatisfy { $0.seq > read && $0.author != user }
                 ? whole : OlderMessages?(main.filter(members[member].hasUnread), rules.expiry)
@@ -66,13 +71,14 @@ extension ChatState {
         }
     }
 
-    /// Stops counting a deleted message. Call it before the message's mentions end.
+    /// Stops counting a deleted message. Call it before the message is removed from the members'
+    /// lists of unread mentions.
     mutating func recordDeletion(of message: RecentMessage, under rules: MessageRules) {
         recent?.remove(message.seq)
         removeOlder(message, under: rules) { _ in true }
     }
 
-    /// Adds the effect that lets hooks correct the unread badges of these members.
+    /// Adds the effect that lets hooks correct the unread count on these members' app icons.
     ///
     /// - Parameter told: the indexes of members who may have lost an unread message.
     func announceRetraction(to told: [Int], author: UserID?, into effects: inout [AppliedChange]) {
@@ -103,8 +109,8 @@ extension ChatState {
         guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
             return
         }
-        // The sum that was taken over from format 3 counts as having no timer, even if its messages
-        // have one.
+        // Messages with and without an expiry time have separate sums. Those from format 3, up to
+        // `recent.start`, were summed as having none, even if they have one.
         let hasTimer = message.lifetime.end != nil && message.seq > recent?.start ?? .zero
         for member in members.indices
         where members[member].hasUnread(message) && isChosen(members[member]) {

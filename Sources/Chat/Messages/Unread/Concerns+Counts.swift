@@ -2,8 +2,14 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Counts a member's unread messages: it judges each of the chat's `RecentMessages`, and adds the
-// sums in the member's `OlderMessages`.
+// Counts a member's unread messages. Each of the chat's newest messages (`RecentMessages`) is
+// checked by itself. Of earlier unread messages the state has only a few counts by author, called
+// sums (`OlderMessages`), which are added to the result.
+//
+// A member can clear a chat up to some entry, which hides those messages from that member alone.
+// `hidden` has that position, and the users whom the member has blocked. The member `hears` an
+// author who is neither blocked nor erased. A message is *present* if the member hears its author,
+// and it is neither cleared nor expired.
 extension Concerns {
     /// The unread counts while they are added up.
     struct Tally: Sendable {
@@ -11,6 +17,9 @@ extension Concerns {
         /// When the first of the unread messages expires.
         var recount: WallTime?
 
+        /// Messages after the member's read position in the main conversation (`isAfterRead`) are
+        /// counted apart from the unread replies before it. `end` is when the first of them
+        /// expires.
         fileprivate mutating func add(_ count: UInt64, isAfterRead: Bool, until end: WallTime?) {
             if isAfterRead {
                 counts.messages = UInt32(clamping: UInt64(counts.messages) + count)
@@ -41,6 +50,7 @@ extension Concerns {
         for thread in member.threads where thread.mayHaveUnread {
             let before = tally.counts.total
             count(thread.position, of: thread.first, into: &tally)
+            // Another unread thread was dropped to make room for this one, and is not counted.
             if thread.hasDisplacedUnread, tally.counts.total > before {
                 tally.counts.hasMore = true
             }
@@ -54,9 +64,9 @@ extension Concerns {
         return tally
     }
 
-    /// The member's unread mentions in the main conversation and all threads, ascending. A mention
-    /// that `recent` no longer has may have expired unnoticed, if a retention was set after it was
-    /// sent.
+    /// The member's unread mentions in the main conversation and all threads, ascending. The list
+    /// may include an expired message that `recent` no longer has, if the retention was set only
+    /// after that message was sent.
     var mentions: [SequenceNumber] {
         let all = member.allMentions
         return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
@@ -84,10 +94,12 @@ extension Concerns {
             isFollowing: thread.choice ?? (thread.isFollowed || followsByDefault))
     }
 
+    /// Counts what is unread in the thread with this first message, or in the main conversation for
+    /// nil.
     private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
     {
         // The blocked and erased authors of recent messages that would otherwise be unread.
-        var unheard: [UserID] = []
+        var ignored: [UserID] = []
         let last = first.flatMap(member.thread).map { member.threads[$0].last }
         for message in recent.messages(after: max(position.read, hidden.cleared)) {
             if let last, message.seq > last { break }
@@ -96,24 +108,24 @@ extension Concerns {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)
             } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
-                unheard.append(message.author)
+                ignored.append(message.author)
             }
         }
-        if let older = position.older { count(older, beside: unheard, into: &tally) }
+        if let older = position.older { count(older, beside: ignored, into: &tally) }
     }
 
-    /// - Parameter unheard: the blocked and erased authors of recent messages that would otherwise
+    /// - Parameter ignored: the blocked and erased authors of recent messages that would otherwise
     ///   be unread.
-    private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
+    private func count(_ all: OlderMessages, beside ignored: [UserID], into tally: inout Tally) {
         guard let older = presentPart(of: all) else { return }
-        // A sum of several authors may contain the flood of a blocked sender who has no separate
-        // sum. It must not count in full, but must not hide unread messages either. So it counts as
-        // one message, and sets `hasMore`.
-        let isDoubtful =
+        // A sum without an `author` mixes several authors. It may contain many messages of a
+        // blocked sender who has no separate sum. It must not count in full, but must not hide
+        // unread messages either. So it counts as one message, and sets `hasMore`.
+        let mayCountHidden =
             older.sums.contains { $0.author == nil }
-            && unheard.contains { user in !all.sums.contains { $0.author == user } }
+            && ignored.contains { user in !all.sums.contains { $0.author == user } }
         var count = older.count
-        if isDoubtful {
+        if mayCountHidden {
             count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })
             tally.counts.hasMore = true
         }

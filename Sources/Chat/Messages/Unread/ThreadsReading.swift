@@ -4,15 +4,23 @@ internal import MessageWire
 
 /// One page of a user's threads.
 ///
-/// A thread in which the user can read no reply is left out, with two exceptions. Its older replies
-/// may still count as unread, and the user must be able to find and clear every count. Or the user
-/// has followed or unfollowed it, which no page of messages shows until there is a reply.
+/// A thread in which the user can read no reply is left out, with two exceptions. First, replies
+/// that are gone, for example by expiry, may still count as unread, because the chat remembers only
+/// how many old replies are unread, and not which. The user must be able to find such a thread and
+/// mark it as read. Second, the user may have followed or unfollowed a message without replies, and
+/// only this list shows that.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct ThreadsReading: EntryReading {
     struct Source: Sendable {
         let place: EntryPlace
         let state: ThreadState
+        /// Whether the user has followed or unfollowed the thread, and no reply has been relevant
+        /// yet.
         let isOnlyChosen: Bool
         let chat: ReadableChat
+        /// The user has hidden the chat's entries up to this one from their own view.
         let cleared: SequenceNumber
     }
 
@@ -25,6 +33,8 @@ struct ThreadsReading: EntryReading {
     /// Whether more threads follow these.
     let hasMore: Bool
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { true }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -35,6 +45,7 @@ struct ThreadsReading: EntryReading {
             }
             let (history, seq) = (source.chat.history, source.place.seq)
             let lowest = max(source.chat.first, min(source.cleared, history.head).next)
+            // Shows each entry as it is now, after edits and deletions.
             var present = PresentEntries(history, from: source.chat.first)
             let shown = try present.amendments.thread(of: seq, load)?.shown(
                 in: history, from: lowest)
@@ -57,9 +68,11 @@ extension MessageMachine {
     func threads(_ query: ThreadQuery) -> ThreadsReading? {
         let user = query.shown.counted.user
         var found: [(place: EntryPlace, state: ThreadState, isOnlyChosen: Bool)] = []
-        // Used only for lookups, so its order does not matter.
+        // The chats that the user's unread totals leave out. Used only for lookups, so the order
+        // does not matter.
         let leftOut = Set(query.shown.counted.except)
         for chat in query.chat.map({ [$0] }) ?? userChats[user].filter({ !leftOut.contains($0) }) {
+            // `concerns` decides which messages of the chat are relevant to the user.
             guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
             else {
                 return nil
@@ -67,9 +80,10 @@ extension MessageMachine {
             for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly
             {
                 let state = concerns.state(of: thread.first, followsByDefault: false)
-                let heard = thread.activity.time(without: concerns.hidden)
-                guard state.unread > 0 || !query.isUnreadOnly && heard != nil,
-                    let time = heard ?? thread.activity.newestTime
+                // The time of the thread's last activity, without the replies of blocked users.
+                let activeAt = thread.activity.time(without: concerns.hidden)
+                guard state.unread > 0 || !query.isUnreadOnly && activeAt != nil,
+                    let time = activeAt ?? thread.activity.newestTime
                 else { continue }
                 let place = EntryPlace(time: time, chat: chat, seq: thread.first)
                 guard query.before.map({ place < $0 }) ?? true else { continue }

@@ -1,6 +1,9 @@
 import ClientCore
 
-// Reads the list and the histories of the folder, and writes their files.
+// The offline store in `ClientOptions.folder`. These functions read the list of chats and their
+// newest messages from its copy in memory, `cache`, and write that copy to the files. `cache.sweep`
+// removes the messages that have expired or that the user has cleared, and `scheduleUpdate` fetches
+// from the cluster what `cache` lacks.
 extension RookeryClient {
     /// Changes within this time share one write.
     private static let saveDelayMilliseconds: Int64 = 1_000
@@ -27,13 +30,16 @@ extension RookeryClient {
         return folder
     }
 
+    /// Records that the app reads this chat, so that its newest messages are fetched and stored.
     func keepHistory(of chat: ChatID) {
         if folder != nil, cache.open(chat) { scheduleUpdate() }
     }
 
+    /// Applies a pushed change to `cache`, and schedules saving it.
     func store(_ report: ChatClientReport) {
         guard let folder else { return }
         if case .welcomed = report {
+            // Store the cluster's clock offset, so that messages also expire on time offline.
             let clock = StoredClock(offsetMilliseconds: instance.clockOffsetMilliseconds)
             folder.reporting { try folder.write(clock) }
         } else if !cache.receive(report) {
@@ -45,7 +51,7 @@ extension RookeryClient {
 
     /// Writes what has changed, and sets the timer for the next expiry.
     ///
-    /// - Returns: the last of the failures, which are all reported.
+    /// - Returns: the last failure. All failures also go to `ClientOptions.reportFolderProblem`.
     @discardableResult
     func saveCache() -> ChatClientFailure? {
         guard let folder else { return nil }
@@ -69,8 +75,9 @@ extension RookeryClient {
                 return false
             }
         }
-        // Save the list last. Once its cursor is saved, the cluster does not send a `reset` again,
-        // so outdated histories must be gone by then.
+        // Save the list last. After a restore, the cluster answers the list's old cursor with
+        // `reset`, which drops all histories. Once the new cursor is saved, that does not happen
+        // again, so the files of outdated histories must be gone by then.
         for chat in cache.unsavedChats where save(cache.historyToSave(of: chat), as: chat.digits) {
             cache.unsavedChats.remove(chat)
         }
@@ -82,7 +89,8 @@ extension RookeryClient {
         return failure
     }
 
-    /// The client has ended, and does not touch the folder after this.
+    /// Saves the files for the last time, or erases them if the user is logged out. Call it when
+    /// the client has ended.
     func closeFolder() {
         saveTimer?.task.cancel()
         updateLoop?.cancel()

@@ -1,12 +1,16 @@
 import ClientCore
 
-// Fetches what pushes do not bring into the folder: rows, missed entries and changed messages.
+// Keeps the offline store in `ClientOptions.folder` up to date. It fetches what pushed frames do
+// not bring: the rows of the chat list, missed entries, and messages that were changed.
+//
+// `beginFetch` makes the cache remember what is pushed during a fetch, to apply it again after the
+// fetch's answer. `ending` is set once the client has ended.
 extension RookeryClient {
     /// The least time between two updates. Each fetch opens a connection, so a busy chat must not
     /// cause one for each entry.
     private static let updateInterval = Duration.seconds(5)
 
-    /// Brings the list and the histories in the folder up to date, and returns when they are
+    /// Brings the list of chats and their stored messages up to date, and returns when they are
     /// saved. While the client is connected, it does that by itself within seconds.
     public func updateFolder() async throws(ChatClientFailure) {
         _ = try requireFolder()
@@ -21,9 +25,10 @@ extension RookeryClient {
         }
     }
 
-    /// Checks that the folder belongs to this cluster. It may have the files of another one, where
-    /// the same ids meant other people. Clients are told no cluster id, but a cluster answers
-    /// another cluster's cursor with `reset`.
+    /// Checks that the folder belongs to this cluster. It may have the files of another cluster,
+    /// where the same ids meant other people. Clients are told no cluster id, so this sends the
+    /// stored cursor. A cluster answers another cluster's cursor with `reset`, which means that all
+    /// stored data is void. Unsent messages then wait until the app calls `retry` or `discard`.
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
         guard let cursor = cache.list.cursor else { return }
         let page = try await changedChats(since: cursor)
@@ -35,6 +40,8 @@ extension RookeryClient {
         saveCache()
     }
 
+    /// Fetches what `cache` lacks from the cluster, in the background, while the client is
+    /// connected.
     func scheduleUpdate() {
         isUpdateDue = true
         guard updateLoop == nil, instance.isConnected else { return }
@@ -94,6 +101,8 @@ extension RookeryClient {
         cache.beginFetch()
         do throws(ChatClientFailure) {
             var page = try await entries(of: chat, limit: limit)
+            // If only the missing entries were fetched, and they do not join up with the stored
+            // messages, fetch as many as a stored history can have.
             if limit < StoredHistory.entriesMaximum,
                 cache.histories[chat]?.isContinued(by: page) != true
             {

@@ -2,18 +2,21 @@ public import Base
 import LogStorage
 
 /// Copies attachment parts back from the bucket to the disk, when a group stops using its bucket. A
-/// flush names the parts that must return.
+/// history flush names the parts that must return. A part is *cold* while it is in the bucket and
+/// needs no file.
 ///
-/// These parts have jobs of their own, and do not count as a `HistoryShortfall`. So repairs,
-/// received snapshots and a node's readiness do not wait for the bucket.
+/// These parts have jobs of their own, and do not count as missing history (`HistoryShortfall`). So
+/// repairs, received snapshots and a node's readiness do not wait for the bucket.
 extension HistoryStore {
+    /// How many parts are copied at the same time.
     private static var returnsMaximum: Int { 8 }
     private static var returnRetryDelay: Duration { .seconds(1) }
 
     /// Whether the replica could do without the bucket, also after a restart.
     ///
-    /// - Parameter flush: the flush that has ordered the cold parts back.
-    /// - Parameter counts: whether a part that is not here matters.
+    /// - Parameter flush: the flush that has ordered the cold parts back. The replica's durable
+    ///   snapshot must include it.
+    /// - Parameter counts: says for a part that is not on the disk whether the replica needs it.
     public func hasAllParts(
         of group: ReplicaGroupID, keptThrough flush: UInt64, where counts: (AttachmentPart) -> Bool
     ) -> Bool {
@@ -23,8 +26,8 @@ extension HistoryStore {
             && !state.parts.missing.contains(where: counts)
     }
 
-    /// Records which parts a flush moves into the bucket or back. Call it for each flush that no
-    /// received snapshot has overtaken.
+    /// Records which parts a flush moves into the bucket or back. Call it for each flush, unless
+    /// the replica has meanwhile installed a snapshot that includes the flush.
     mutating func followBucket(_ changes: FlushChanges, at flush: UInt64, of group: ReplicaGroupID)
     {
         groups.update(group) { $0.parts.followBucket(changes, at: flush) }
@@ -37,13 +40,14 @@ extension HistoryStore {
         }
     }
 
-    /// The parts that are being written, and that no group lists yet.
+    /// The parts whose files are being written. No group has recorded these files yet, but they
+    /// must not be removed as unused.
     var returnsInFlight: [AttachmentPart] {
         cold.returns.compactMap(coldReading).filter { $0.stage == .writing }.map(\.part)
     }
 
-    /// Starts copying further parts back. That stops while the disk is low, so it never takes the
-    /// space that messages need.
+    /// Starts copying further parts back. That stops while the disk is low on space, so it never
+    /// takes the space that messages need.
     mutating func returnPartsIfDue() {
         guard space.isAmple else { return }
         var due = dirtyGroups().filter { groups[$0]?.parts.returning.first != nil }
@@ -72,6 +76,8 @@ extension HistoryStore {
         return nil
     }
 
+    /// Writes a part that has been fetched. If `bytes` is nil, the job pauses and ends, and a later
+    /// job tries again.
     mutating func writeReturned(
         _ bytes: Bytes?, _ job: HistoryJob, _ reading: ColdReading, at now: Instant
     ) {
@@ -95,6 +101,8 @@ extension HistoryStore {
         if add(reading.part, for: reading.group) { recordRepair(of: reading.part.file) }
     }
 
+    /// Pauses the job before it ends. It still counts towards `returnsMaximum` meanwhile, which
+    /// limits the rate of copies.
     private mutating func rest(_ job: HistoryJob, _ reading: ColdReading, until end: Instant) {
         var reading = reading
         reading.stage = .resting

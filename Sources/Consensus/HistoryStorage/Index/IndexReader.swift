@@ -1,12 +1,18 @@
 import Base
 import LogStorage
 
-/// Finds, in the search indexes of a group's history files, the positions that may match a search.
-/// It caches the pages that it has read lately.
+/// Finds, in the search indexes of a group's history files, the entries that may match a search. It
+/// names them by their positions, that is, their `seq`. It caches the pages that it has read
+/// lately.
 ///
 /// An edit in a newer file can add words to a message in an older one. So an index is useful only
 /// if all newer files have one too. The reader goes from the newest file backwards, and stops at
 /// the first one without a usable index. All older entries count as possible matches.
+///
+/// An index consists of segments (`IndexLayout`). A segment maps each word, encoded as a number
+/// (its key), to the spans that contain it. A span is a few consecutive entries of one chat, or one
+/// edit. A posting refers to a span: it is twice the span's number, plus 1 for an edit. A segment's
+/// head says where its pages of keys and of spans are, and the file's table where the heads are.
 struct IndexReader: Sendable {
     private struct Segment {
         let file: RunFile
@@ -28,7 +34,7 @@ struct IndexReader: Sendable {
         func hash(into hasher: inout Hasher) { hasher.combine(offset &<< 32 ^ Int(checksum)) }
     }
 
-    /// After so many segments, a search uses no further index.
+    /// After this many segments, a search uses no further index.
     private static let segmentsMaximum = 4_096
 
     private var tables: AgingCache<Run, (file: RunFile, heads: [IndexPlace])>
@@ -45,8 +51,11 @@ struct IndexReader: Sendable {
         spanPages = AgingCache(bytesMaximum: cacheBytes / 4)
     }
 
-    /// - Parameter indexes: the history files that have an index. Each `bytes` is the size of the
-    ///   index.
+    /// Returns, for each chat of the question, the ranges of positions that may match. If an index
+    /// is damaged, that is all positions.
+    ///
+    /// - Parameter indexes: the history files that have an index, but with the size of the index in
+    ///   `Run.bytes`.
     mutating func answer(
         _ question: IndexQuestion, in indexes: [Run], cluster: UInt64, version: UInt32,
         from files: some RunFiles
@@ -66,6 +75,7 @@ struct IndexReader: Sendable {
             for segment in segments {
                 try addMatches(of: question, in: segment, files, to: &answer)
             }
+            // The flushes up to `flush` have no usable index.
             if flush > 0 { try addEarlier(of: question.chats, than: segments, files, to: &answer) }
             return answer
         } catch {
@@ -79,6 +89,7 @@ struct IndexReader: Sendable {
         to answer: inout IndexAnswer
     ) throws(RunDamage) {
         let (size, wanted) = (IndexLayout.spansInPage, UInt8(question.words.count))
+        // For each span, the number of the search's words found in it so far. A match needs all.
         var counts = [UInt8](repeating: 0, count: segment.head.spans.count * size)
         var matches: [Int] = []
         for (number, word) in question.words.enumerated() {
@@ -203,7 +214,7 @@ extension RunFile {
 }
 
 extension [ChatID] {
-    /// The array must be sorted.
+    /// The chat's index in this array, which must be sorted.
     fileprivate func place(of chat: ChatID) -> Int? {
         let place = indices.lowerBound { self[$0] < chat }
         return place < count && self[place] == chat ? place : nil

@@ -1,19 +1,24 @@
 import Base
 import Settings
 
-/// Makes the search index of a history file, one segment in each step.
+/// Makes the search index of a history file, one segment in each step. A segment covers a few MiB
+/// of the file. It maps each word's key, a number, to the spans that contain the word. A span is
+/// one chunk of a chat's entries, or one edit. `IndexLayout` describes the bytes.
 struct IndexWriter: Sendable {
     /// The choices for how many low bits to drop from the keys. With shorter keys, more words share
     /// a key, so the index is smaller but gives more false matches. A segment gets the longest keys
     /// with which it takes at most a third of the bytes that it covers.
     private static let droppedBits: [UInt8] = [4, 28, 40, 46, 52, 58, 64]
+    /// A segment covers this many times `HistorySettings.stepBytes` of the history file.
     private static let stepsInSegment = 4
-    /// A segment's share of the table and the footer.
+    /// The bytes that a segment's size limit sets aside for the end of the index: the table of all
+    /// segments' heads, and the footer.
     private static let tableBytes = 48
 
     private var scanner: RunScanner
     private var indexer: any ChunkIndexer
     private let segmentBytes: Int
+    /// Where the directory (head) of each finished segment is.
     private var heads: [IndexPlace] = []
     /// The total size of the pieces returned so far.
     private var offset = 0
@@ -73,6 +78,8 @@ struct IndexWriter: Sendable {
 
 /// The keys of some neighbouring chunks of a history file.
 private struct IndexSegment {
+    /// The spans that have one key, as encoded differences between their postings. A posting is
+    /// twice the span's number, plus 1 for an edit. `last` is the last posting that was written.
     private struct Postings {
         let key: IndexKey
         var last = 0
@@ -84,6 +91,8 @@ private struct IndexSegment {
     private var keys: [IndexKey] = []
     private var ends: [Int] = []
 
+    /// Adds a span with these keys: the whole chunk, or an edit of the message `edited`. The span
+    /// of an edit has the count 0.
     mutating func add(_ some: [IndexKey], of chunk: EntryChunk, edited: SequenceNumber?) {
         spans.append(
             IndexSpan(
@@ -126,8 +135,8 @@ private struct IndexSegment {
 
     /// Ascending by key.
     private func postings(dropping bits: UInt8) -> [Postings] {
-        // Users choose the words and could provoke collisions, so this uses `Dictionary`, whose
-        // hashes they cannot foresee.
+        // Users choose the words and could provoke hash collisions, so this uses `Dictionary`,
+        // whose hashes users cannot foresee.
         var (lists, places) = ([Postings](), [IndexKey: Int]())
         var start = 0
         for (number, end) in ends.enumerated() {

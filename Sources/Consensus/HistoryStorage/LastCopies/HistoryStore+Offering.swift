@@ -3,18 +3,22 @@ import LogStorage
 import Settings
 
 /// Decides when a node may delete the files of a group whose replica has left it. Such a group is
-/// called an orphan. Its files may be the last intact copies, so the node offers them to the
-/// group's leader. It deletes a file only when the leader has released it, and sends the leader
-/// those that it lacks.
+/// called an orphan. Its history files (runs) and attachment parts may be the last intact copies,
+/// so the node offers them to the group's leader. The node deletes a file only when the leader has
+/// released it, and sends any file that the leader lacks.
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
 extension HistoryStore {
+    /// How far the node has got with offering one orphan's files.
     struct Offering: Sendable {
+        /// A leader's answer about a file. `released`: the node may delete it. `wanted`: the leader
+        /// lacks it and will fetch it. `retained`: the leader lacks it but cannot use it now, so
+        /// the node must keep it.
         enum Verdict: Sendable { case released, wanted, retained }
 
         /// Identifies this series of offers, and the replies repeat it. A reply to an earlier
-        /// series must not count: the node may have had a new replica since, and the leader may
-        /// have removed its own copy because that replica had one.
+        /// series must not count. Since then the group may have had a replica on this node again,
+        /// and the leader may have removed its own copy of a file because that replica had one.
         let question: HistoryJob
         /// The groups that must release each file (its readers): the orphan itself, or the groups
         /// into which it was split.
@@ -45,7 +49,9 @@ extension HistoryStore {
     private static var offeredRunsMaximum: Int { 16 }
     /// An orphan may have 100,000 parts. Looking at all for each offer would stall the node.
     private static var sampledPartsMaximum: Int { 1_024 }
-    /// Longer than a leader needs to read the history files of one offer, with default settings.
+    /// If no file is released for this long, all of the orphan's files are reported as kept. The
+    /// time is longer than a leader needs to read the history files of one offer, with default
+    /// settings.
     private static var releaseTimeout: Duration { .seconds(3_600) }
 
     /// Offers the orphan's files, and discards it when none is left. Call it about once a second.
@@ -70,8 +76,8 @@ extension HistoryStore {
         return state.allRuns(and: state.parts.sampleSpare(Self.sampledPartsMaximum, using: &random))
     }
 
-    /// Drops what all readers have released, or a replica here has taken over. It looks at all
-    /// history files, but only at the parts among `files`.
+    /// Deletes the files that all readers have released, or that a replica here has taken over. It
+    /// looks at all history files, but only at the parts among `files`.
     private mutating func dropReleased(among files: [HistoryFile], of orphan: ReplicaGroupID) {
         guard var state = groups[orphan], let offering = state.offering else { return }
         let isReleased = { (file: HistoryFile) in
@@ -101,13 +107,15 @@ extension HistoryStore {
     }
 
     /// Whether a replica on this node uses the file, and no other group needs it. That happens
-    /// after a start, which lists a successor's trimmed files under the parent whose number is in
-    /// their names.
+    /// after a split: a successor copies its own chats out of the parent's file, and the copy keeps
+    /// the parent's number in its name. So after a restart, the node takes the copy for one of the
+    /// parent's files too.
     private func hasItsOnlyReaderHere(_ run: Run) -> Bool {
         groups.contains { $1.runs.intact.contains(run) && !scope(of: $0).shares(run.name) }
     }
 
-    /// Begins at a random file, so that those which must stay do not hold up the others.
+    /// Chooses the files of one offer. It begins at a random file, so that those which the leader
+    /// does not release cannot hold up the others.
     private mutating func nextOffer(among files: [HistoryFile]) -> [HistoryFile] {
         let start = random.below(files.count + 1)
         var runsCount = 0
@@ -135,8 +143,9 @@ extension HistoryStore {
         sendOffer(of: orphan, to: reader)
     }
 
-    /// The orphans' history files that the group's leader has accepted as part of its history. No
-    /// others are served, because they may be of a history that a recovery has abandoned.
+    /// The orphans' history files that the leader of `group` has asked for; none if the group has a
+    /// replica here. No other files are served, because they may be of a history that a recovery
+    /// has abandoned.
     func orphanedRuns(wantedBy group: ReplicaGroupID) -> [Run] {
         if isPlanted(.keptRunNotServed) { return [] }
         guard groups[group]?.isOpen != true else { return [] }
@@ -149,7 +158,8 @@ extension HistoryStore {
     /// Whether the node has any history file or part.
     public var hasFiles: Bool { groups.values.contains(where: \.hasFiles) }
 
-    /// The files that stay only because they may be last copies. No purge reaches them.
+    /// The files that stay only because they may be last copies. Purges do not rewrite them, so
+    /// they may still have deleted texts.
     public func keptHistory(at now: Instant) -> [HistoryFile] {
         groups.flatMap { group, state -> [HistoryFile] in
             guard let offering = state.offering else {

@@ -6,12 +6,16 @@ import Settings
 ///
 ///     asked ──▶ written ──▶ the next one
 ///       └─ no answer: the next replica is asked. After all of them, the next part has its turn
+///
+/// The store fetches parts that the replica's own state needs (`missing`), and parts for which a
+/// received snapshot waits (`lacking`).
 extension HistoryStore {
     struct PartFetching: Sendable {
         /// The group that needs the part. After a split, the part's name may have the number of an
         /// ancestor.
         let group: ReplicaGroupID
         var part: AttachmentPart
+        /// Selects the replica to ask. Each retry takes the next one.
         var attempt: Int
         /// How many requests for this part have failed.
         var failures = 0
@@ -31,8 +35,8 @@ extension HistoryStore {
     private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
     {
         guard let parts = groups[group]?.parts else { return nil }
-        // Go through both lists in one order, so that a part that no replica has blocks neither
-        // list.
+        // Take the next part after `last` from either list, and wrap around at the end. So a part
+        // that no replica has cannot hold up the others.
         let next = [parts.lacking, parts.missing].compactMap { $0.next(after: last) }
         return next.filter { part in last.map { part > $0 } ?? true }.min() ?? next.min()
     }
@@ -62,8 +66,9 @@ extension HistoryStore {
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             recordFetched(bytes.count, at: now)
         case .answered(.unneeded(let flush), let node):
-            // A replica that is behind may not know yet that the part has come back from the
-            // bucket.
+            // The other replica says that, as of `flush`, the part is in the bucket or removed.
+            // Believe that only if it is not behind this replica, because a later flush may have
+            // brought the part back to the disks.
             let isCurrent = flush >= groups[fetching.group]?.runs.wanted.number ?? 0
             continuePartFetching(
                 job, fetching, .answered(isCurrent ? .gone : .nothing, from: node), at: now)
@@ -79,8 +84,8 @@ extension HistoryStore {
             guard flushes.contains(part.flush), let parts = groups[fetching.group]?.parts,
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
-            // Trust that verdict. Asking all replicas for each of many lost parts would stall the
-            // new replica.
+            // That replica has already asked all others in vain, so believe it. Asking them again
+            // for each of many lost parts would stall the new replica.
             groups.update(fetching.group) { $0.parts.recordLost(part) }
             fetching.failures = 0
             jobs[job] = .partFetching(fetching)
@@ -113,6 +118,7 @@ extension HistoryStore {
     private mutating func fail(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
         var fetching = fetching
         fetching.failures += 1
+        // If no replica supplies the part, look for it on this node's disk and in the bucket.
         if fetching.failures == Self.failuresMaximum {
             fetching.failures = 0
             groups.update(fetching.group) { $0.parts.recordUnsupplied(fetching.part) }
@@ -129,7 +135,8 @@ extension HistoryStore {
         pause(job, until: now + Self.retryDelay)
     }
 
-    /// The answer to a question for a part; nil if this node should try to read its file.
+    /// The answer to another replica that asks for a part which this node does not need or has
+    /// lost; nil if this node should try to read its file.
     func denial(of part: AttachmentPart, in group: ReplicaGroupID) -> HistoryMessage.Content? {
         if isLost(part, in: group) { return .lost(part.flush...part.flush) }
         guard let state = groups[group], part.flush <= state.runs.flush.number,

@@ -5,8 +5,8 @@ import Settings
 /// are missing, and which may be removed. A part is a file with a range of an attachment's bytes.
 /// It is cold once it has moved into the bucket, and then needs no file.
 struct PartSet: Sendable {
-    /// A set of parts, grouped by the flush that wrote them, so that no change moves many. Each
-    /// list is ascending.
+    /// A set of parts, grouped by the flush that wrote them, so that an insertion or removal moves
+    /// few elements. Each list is ascending.
     struct Index: Sendable {
         private var flushes = SortedMap<UInt64, [AttachmentPart]>()
 
@@ -22,14 +22,15 @@ struct PartSet: Sendable {
 
         private func position(of part: AttachmentPart) -> Int? {
             guard let list = flushes[part.flush] else { return nil }
-            // The order ignores the group, so different parts can have the same rank.
+            // The order of parts ignores their group, so different parts can be equal in that
+            // order.
             let start = list.indices.lowerBound { list[$0] < part }
             let found = list[start...].firstIndex { $0 == part || $0 > part }
             return found.flatMap { list[$0] == part ? $0 : nil }
         }
 
-        /// Checks from the end, which fails soonest: parts are fetched in ascending order, so the
-        /// untried ones are there.
+        /// Begins at the end, where a difference is most likely: parts are fetched in ascending
+        /// order, so those that have not been tried yet are last.
         func isSubset(of other: Index) -> Bool {
             flushes.values.reversed().allSatisfy { $0.reversed().allSatisfy(other.contains) }
         }
@@ -85,8 +86,8 @@ struct PartSet: Sendable {
         }
     }
 
-    /// The number of cold parts to remove at once. One flush can evict 100,000 parts, and removing
-    /// them all would hold up the next flushes.
+    /// About how many files of cold parts are removed at once. One flush can make 100,000 parts
+    /// cold, and removing all their files would hold up the next flushes.
     private static let coldRemovalsCount = 1_024
 
     /// The parts that the state needs and that are here.
@@ -95,27 +96,31 @@ struct PartSet: Sendable {
     private(set) var missing = Index()
     /// Those of `missing` whose file was found damaged.
     private var damaged = Index()
-    /// Parts that are here although the state does not need them. A later state may need them, or a
-    /// snapshot from before `cooledFlush`.
+    /// Parts that are here although the state does not need them. A later state may need them. So
+    /// may a snapshot from before `cooledFlush`, in which they are not cold yet.
     private var spare = Index()
     /// Removed parts, by the flush that removed them. Their files stay until a snapshot has that
     /// flush, because a start with an older snapshot needs them.
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
-    /// The parts for which a received snapshot waits.
+    /// The parts that must be fetched before a snapshot from the leader can be installed.
     private(set) var lacking = Index()
     /// Those of `missing` and `lacking` for which all replicas were asked in vain.
     private(set) var unsupplied = Index()
-    /// The parts for which another replica has asked in vain. No snapshot waits for them.
+    /// The parts that another replica has reported as lost, after asking all others in vain. No
+    /// snapshot waits for them.
     private(set) var lost = Index()
-    /// The address of the group's bucket. A cold part is in no list once its file is removed.
+    /// The address of the group's bucket. This type does not track the bucket's objects: it forgets
+    /// a cold part once its file is removed.
     private(set) var bucket: String?
     /// The parts that the state needs, and that are being copied back from the bucket.
     private(set) var returning = Index()
+    /// The last result of `nextReturning`.
     private var lastReturning: AttachmentPart?
     /// The last flush that has evicted parts to the bucket. A start with an older snapshot needs
     /// their files.
     private var cooledFlush: UInt64 = 0
 
+    /// Whether all parts for which a received snapshot waits are lost, so that it need not wait.
     var lacksOnlyLostParts: Bool { lacking.isSubset(of: lost) }
 
     /// Whether `all` is empty.
@@ -128,9 +133,10 @@ struct PartSet: Sendable {
         removed.isEmpty && [spare, missing, lacking, returning].allSatisfy { $0.first == nil }
     }
 
-    /// All that may have a file.
+    /// All parts that may have a file.
     var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
 
+    /// Whether the part's file is here and not known to be damaged.
     func has(_ part: AttachmentPart) -> Bool { stored.contains(part) || spare.contains(part) }
 
     /// Whether it is one of `all`.
@@ -138,10 +144,12 @@ struct PartSet: Sendable {
         has(part) || damaged.contains(part) || removed.values.contains { $0.contains(part) }
     }
 
+    /// Whether the replica's state needs the part on the disk.
     func needs(_ part: AttachmentPart) -> Bool {
         stored.contains(part) || missing.contains(part) || returning.contains(part)
     }
 
+    /// Whether the part has to be fetched.
     func wants(_ part: AttachmentPart) -> Bool {
         missing.contains(part) || lacking.contains(part) || returning.contains(part)
     }
@@ -170,12 +178,13 @@ struct PartSet: Sendable {
         lost.insert(part)
     }
 
-    /// Up to `count` intact parts of a closed replica, and as many damaged ones.
+    /// Up to `count` intact parts of a group that has no replica here (see `close`), and as many
+    /// damaged ones.
     func sampleSpare(_ count: Int, using random: inout SeededRandom) -> [AttachmentPart] {
         damaged.sample(count, using: &random) + spare.sample(count, using: &random)
     }
 
-    /// Forgets a part of a closed replica, so that its file can be removed.
+    /// Forgets a part of a group that has no replica here, so that its file can be removed.
     mutating func dropSpare(_ part: AttachmentPart) {
         spare.remove(part)
         damaged.remove(part)
@@ -207,8 +216,8 @@ struct PartSet: Sendable {
         (unsupplied, lost, returning, bucket) = (Index(), Index(), Index(), nil)
     }
 
-    /// Lists the parts for which a received snapshot must wait. It does not wait for those that the
-    /// bucket has.
+    /// Fills `lacking` for a received snapshot that needs `contents`. The snapshot does not wait
+    /// for parts that can be copied back from the bucket.
     mutating func expect(_ contents: FlushedContents) {
         lacking = Index()
         let returned = Set(contents.returnedParts)
@@ -269,14 +278,15 @@ struct PartSet: Sendable {
         if isPlanted(.coldPartRemovedEarly) { isCoolingDurable = true }
         guard isCoolingDurable else { return useless }
         guard bucket != nil else { return useless + spare.take(through: flush, count: .max) }
-        // Keep the cold files while a snapshot is awaited. The group may have left the bucket by
-        // then, and would need them again.
+        // Keep the files of cold parts while a received snapshot waits. In that snapshot the bucket
+        // may be turned off, and the files would be needed again.
         guard awaited == nil else { return useless }
         return useless + spare.take(through: flush, count: Self.coldRemovalsCount)
     }
 
     // MARK: The bucket
 
+    /// Records which parts a flush has made cold, and which it has ordered back from the bucket.
     mutating func followBucket(_ changes: FlushChanges, at flush: UInt64) {
         bucket = changes.bucket
         var absent: [AttachmentPart] = []

@@ -1,10 +1,11 @@
 import Base
 import Settings
 
-/// Merges neighbouring history files (runs) into one by copying their chunks. It verifies the
-/// checksums, so damage is never copied.
+/// Merges neighbouring history files (runs) into one by copying their chunks, each about 2 KiB of
+/// one chat's entries. The merger verifies the checksums, so damage is never copied.
 ///
-/// If the output's name has a range of partitions, the chats of all other partitions are left out.
+/// After a split, the output's name can have a range of partitions, those of the successor. The
+/// chats of all other partitions are then left out.
 struct RunMerger: Sendable {
     private struct Input: Sendable {
         var scanner: RunScanner
@@ -17,6 +18,8 @@ struct RunMerger: Sendable {
     private(set) var writer: RunWriter
     private let settings: HistorySettings
     private let partitions: PartitionRange?
+    /// If set, the merge also removes the texts that `texts` purges. `cleanThrough` is the number
+    /// of a flush: the purges ordered up to it have nothing left to remove from the inputs.
     var purge: (texts: any HistoryPurge, cleanThrough: UInt64)?
 
     init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {

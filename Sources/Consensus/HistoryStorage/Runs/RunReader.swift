@@ -1,7 +1,8 @@
 import Base
 
-/// Finds entries in the history files (runs) of a group. It caches the tables and directory pages
-/// that it has read.
+/// Finds entries in the history files (runs) of a group. A file has the entries in blocks of
+/// chunks, and a directory of two levels: a table of pages, each of which lists some blocks. The
+/// reader caches the tables and pages that it has read.
 ///
 /// A quiet chat has entries in few of the files, so trying them all would be slow. Instead, the
 /// chat's state names the last flush with its entries, and its first block in each file names the
@@ -37,8 +38,9 @@ struct RunReader: Sendable {
     /// The chunks of the block that has the entry.
     ///
     /// - Parameter runs: the group's history files. The first one that covers a flush is read.
-    /// - Parameter last: the entry that the same request found before, with a flush of the file
-    ///   that had it. The search for an earlier entry of that chat begins there.
+    /// - Parameter last: the entry that the same request found last, with one of the flushes in its
+    ///   file. This function updates it. If an earlier entry of that chat is wanted next, the
+    ///   search begins at that file and skips the newer ones.
     mutating func chunks(
         at place: FlushedPlace, after last: inout FlushedPlace?, in runs: [Run], cluster: UInt64,
         from files: some RunFiles
@@ -75,6 +77,7 @@ struct RunReader: Sendable {
         return found
     }
 
+    /// Tries each of the files, the newest first.
     private mutating func search(
         _ runs: [Run], for place: FlushedPlace, cluster: UInt64, from files: some RunFiles
     ) -> [EntryChunk]? {

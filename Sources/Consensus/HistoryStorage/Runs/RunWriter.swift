@@ -1,20 +1,24 @@
 import Base
 import Settings
 
-/// Encodes a history file (run) from its chunks, piece by piece.
+/// Encodes a history file (run) piece by piece. The input is chunks, each about 2 KiB of one chat's
+/// entries. The writer groups them into blocks, lists the blocks in pages, and lists the pages in a
+/// table (see `RunLayout`).
 ///
 /// Blocks are cut greedily from a chat's first chunk on. So the bytes depend on the chunks alone,
 /// not on the merges that led to the history file.
 struct RunWriter: Sendable {
     private let blockBytes: Int
+    /// The most blocks that one page lists.
     private let pageBlocks: Int
     private let headerChecksum: UInt32
     private var piece = ByteWriter()
     /// The total size of the pieces returned so far.
     private var takenBytes = 0
-    /// The blocks of the directory page that is being filled. The last block may still grow.
+    /// The blocks of the page that is being filled. The last block may still grow.
     private var blocks: [BlockPlace] = []
     private var table = ByteWriter()
+    /// The chat of the last chunk, and the position after that chunk's last entry.
     private var last: (chat: ChatID, end: SequenceNumber)?
     private(set) var isFinished = false
 
@@ -41,6 +45,8 @@ struct RunWriter: Sendable {
         invariant(accepts(chunk), "\(chunk.chat):\(chunk.first) is out of order")
         let isSameChat = chunk.chat == last?.chat
         if !isSameChat || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes {
+            // Only a chat's first block names the last earlier flush with entries of that chat.
+            // Readers use it to skip the history files in between.
             beginBlock(with: chunk, previousFlush: isSameChat ? 0 : chunk.previousFlush)
         }
         let start = piece.count

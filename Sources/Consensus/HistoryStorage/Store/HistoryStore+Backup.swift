@@ -11,8 +11,8 @@ public struct UnwrittenRuns: Sendable {
     /// The files with their bytes, ascending. This encodes every entry, so call it on a worker. It
     /// reads no file.
     public func encode() -> [(run: Run, bytes: Bytes)] {
-        flushers.map { name, first in
-            var (flusher, file) = (first, ByteWriter())
+        flushers.map { name, initial in
+            var (flusher, file) = (initial, ByteWriter())
             while !flusher.writer.isFinished { file.writeRaw(flusher.nextPiece()) }
             let bytes = file.take()
             return (Run(name, bytes: bytes.count), bytes)
@@ -20,7 +20,7 @@ public struct UnwrittenRuns: Sendable {
     }
 }
 
-/// A backup copies history files as they are.
+/// Gives a backup the list of a group's history files and their bytes, which it copies unchanged.
 extension HistoryStore {
     /// The history files that a snapshot at `flush` needs; nil while one is being written or
     /// fetched.
@@ -56,7 +56,8 @@ extension HistoryStore {
         return HistoryWork(step: .copy(RunFile(run, cluster: cluster), range), urgency: .reading)
     }
 
-    /// Work that reads and checks a part, also one that was removed during the backup.
+    /// Work that reads and checks an attachment part, even if its attachment was deleted during the
+    /// backup.
     public func copying(_ part: AttachmentPart) -> HistoryWork {
         HistoryWork(step: .readPart(part), urgency: .reading)
     }
@@ -68,8 +69,9 @@ extension HistoryResult {
 }
 
 extension [Run] {
-    /// Whether these history files follow each other from the first flush to `flush`, and are of
-    /// its history.
+    /// Whether these history files hold all flushes from the first one to `flush`, in order. They
+    /// must also have its `lineage`, which tells a group's files from those of an unrelated
+    /// history.
     public func cover(through flush: HistoryFlush) -> Bool {
         var reached = HistoryFlush.none
         for run in self {

@@ -8,7 +8,9 @@ extension HistoryStore {
         var output: RunOutput
         /// Nil while a worker has the flusher.
         var flusher: RunFlusher?
-        /// The group's chats without the flushed entries. A worker packs them in the last step.
+        /// The state of each chat after the flush, in a compact form and without the flushed
+        /// entries. The state machine takes it over when the file is durable. A worker makes it in
+        /// the last step, so it is nil until then.
         var rows: (any Sendable)?
         /// The flush's attachment parts; nil once they are written.
         var parts: PartWriting?
@@ -79,7 +81,7 @@ extension HistoryStore {
             groups.update(name.group) { $0.flushing = nil }
             directives.append(.observe(.outOfSpace(name)))
             return end(job)
-        case .worked, .answered: unreachable("\(name) is sealed, and got \(event)")
+        case .worked, .answered: unreachable("\(name) is being flushed, and got \(event)")
         }
         jobs[job] = .flushing(flushing)
     }
@@ -93,7 +95,8 @@ extension HistoryStore {
         let newChanges = groups.update(run.name.group) { state -> FlushChanges? in
             state.flushing = nil
             let changes = state.unwritten.removeFirst().changes
-            // A received snapshot may have overtaken the flush.
+            // The flush is not new if the replica has meanwhile installed a snapshot that includes
+            // it.
             let isNew = run.name.last.number > state.runs.flush.number
             for added in changes.addedParts { state.parts.add(added.part, isNew: isNew) }
             state.parts.remove(changes.removedParts, by: run.name.last.number)
@@ -105,8 +108,9 @@ extension HistoryStore {
             followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
         recordPurge(of: run.name.group, after: generation)
-        // Tidy up before reporting the flush. Files of an abandoned history must be gone before a
-        // snapshot covers their flushes, or the next start might trust them.
+        // `proceed` removes old files whose messages were dropped by a recovery or a restore. That
+        // must come before the flush is reported. Otherwise a snapshot could include flushes with
+        // the same numbers, and the next start might take the old files for valid ones.
         proceed(at: now)
         directives.append(.observe(.wrote(run)))
         directives.append(.flushed(run.name.group, run.name.last, rows: rows))

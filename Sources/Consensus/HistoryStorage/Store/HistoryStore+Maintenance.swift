@@ -2,8 +2,9 @@ import Base
 import LogStorage
 import Settings
 
-/// After most events the store looks for work in its groups. It skips a group that had none and has
-/// not changed since, so that an event costs little more on a node with many groups.
+/// After most events the store looks for work in its groups: history files (runs) and attachment
+/// parts to write, fetch or remove. It skips a group that had no work and has not changed since, so
+/// that an event costs little more on a node with many groups.
 ///
 /// The flag `mayHaveWork` is read through `update`, because a subscript would copy the whole
 /// `Group`.
@@ -28,18 +29,27 @@ extension HistoryStore {
         return dirty
     }
 
+    /// Removes the group's files that are no longer needed, and reports repairs. It also reports
+    /// `arrived` once a received snapshot has the files that it awaits.
+    ///
+    /// A *hole* is a range of flushes without an intact file. A file is *ahead* while it is not
+    /// known to belong to the replica's history, and *displaced* once another file has replaced it.
+    /// Groups share files after a split, so `release` deletes a file only if no group has it.
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
+        // No part may be removed during a backup, or while a split is under way on this node.
         if !isMergingPaused, groups[group].map(isFrozen) == false {
             let parts = groups.update(group) {
                 $0.parts.takeUseless(keptThrough: $0.runs.keptCount, awaited: $0.runs.awaited)
             }
             release(parts ?? [])
         }
+        // Use unconfirmed files that are the last copies of their flushes, where that is safe.
         adoptLastCopies(of: group)
         guard var state = groups[group] else { return }
         let holes = state.runs.holes
         state.unsupplied.removeAll { flush in !holes.contains { $0.contains(flush) } }
         state.lostFlushes.removeAll { flushes in !holes.contains { $0.overlaps(flushes) } }
+        // Edges are where the files of other nodes begin. They only serve to fetch holes.
         if holes.isEmpty { state.runs.forgetEdges() }
         tidyPartial(of: &state, holes: holes)
         let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
@@ -53,6 +63,7 @@ extension HistoryStore {
         state.hasArrived = state.hasArrived || awaited != nil
         groups[group] = state
         if !useless.isEmpty {
+            // These files may be from before a recovery, so other groups may have to drop them too.
             distrust(useless, of: group)
             reportRefusals(among: useless, of: group, holes: holes)
         }
@@ -73,7 +84,7 @@ extension HistoryStore {
         for name in runs.map(\.name)
         where name.last.number <= history.flush.number && history.scope.includes(name) {
             let isMissed = holes.contains(where: name.flushes.overlaps)
-            let early = "it was here before the replica had its seals, so copy it again"
+            let early = "it was here before the replica reached the flushes in it: copy it again"
             guard let reason = history.refusal(of: name) ?? (isMissed ? early : nil) else {
                 continue
             }
@@ -81,8 +92,9 @@ extension HistoryStore {
         }
     }
 
-    /// Removes a half-fetched history file when others cover its flushes, or when a purge covers
-    /// it.
+    /// Removes a half-fetched history file when other files have all its flushes, when it is of
+    /// another history (its lineage, the id of the group's first flush, differs), or when a purge
+    /// would have to rewrite it.
     private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)

@@ -6,8 +6,8 @@ import Settings
 /// Nothing waits for a merge.
 ///
 /// Two other rewrites are merges with a single input. A purge leaves out deleted texts. A trim
-/// leaves out the chats that a split has given to another group; each merge of inherited files does
-/// that as well.
+/// leaves out the chats that a split has given to another group; each merge of files that the group
+/// has inherited from an ancestor does that as well.
 extension HistoryStore {
     struct Merging: Sendable {
         let group: ReplicaGroupID
@@ -15,15 +15,19 @@ extension HistoryStore {
         /// Nil while a worker has the merger.
         var merger: RunMerger?
         let inputs: [Run]
+        /// The rate limit allows the next step at this time.
         var nextStep = Instant(nanoseconds: 0)
     }
 
     /// While the log's syncs are slow, merging goes this many times slower.
     private static var yieldFactor: Int { 4 }
 
-    /// Records whether the group has a purge newer than `generation`. Its end must be reported even
-    /// if this node rewrites no file, because it has fetched purged ones: the report makes the node
-    /// replace its log, which still has the texts.
+    /// Sets `isPurging` if the group has a purge newer than `generation`. A purge's generation is
+    /// the number of the flush that ordered it.
+    ///
+    /// The end of a purge must be reported even if this node rewrites no file, having fetched files
+    /// that were purged already. The report makes the node replace its write-ahead log, which still
+    /// has the texts.
     mutating func recordPurge(of group: ReplicaGroupID, after generation: UInt64) {
         if groups[group]?.purgeGeneration ?? 0 > generation { isPurging = true }
     }
@@ -44,6 +48,8 @@ extension HistoryStore {
             purgeStamp: purge.flatMap { state.stamps[$0.generation] },
             partitions: first.group == group ? nil : state.descent?.share.partitions)
         var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
+        // The merge also purges the inputs that have missed the last purge. Purges up to the flush
+        // `clean` have nothing left to remove from any of them.
         let stale = runs.map(\.name).filter { $0.generation < name.generation }
         if let purge, let clean = stale.map(\.cleanThrough).min() {
             merger.purge = (purge, cleanThrough: clean)
@@ -54,11 +60,14 @@ extension HistoryStore {
         work(job, .merge(merger), .maintenance)
     }
 
-    /// Chooses the next merge, which is usually the smallest. But a shared file that another group
-    /// has trimmed already comes first, so that it can be removed.
+    /// Chooses the next merge, which is usually the smallest. But a file that two successors of a
+    /// split share comes first if the other successor has trimmed it already, so that the shared
+    /// file can be removed. A merge needs twice the size of its inputs as free space.
     private mutating func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
         var smallest: (group: ReplicaGroupID, runs: [Run])?
         for group in dirtyGroups() {
+            // After a split, files must not change while the ended group's replica is still here.
+            // And rewriting a file that an ancestor still uses would free no space.
             guard let state = groups[group], !isFrozen(state) else { continue }
             var merges = state.merges(in: scope(of: group), under: settings)
             merges.removeAll { runs in runs.contains { isListed($0, byAncestorOf: state) } }
@@ -79,9 +88,9 @@ extension HistoryStore {
         return state.group == group ? merging : nil
     }
 
-    /// Whether the group has no purge left to do. While a snapshot is awaited the answer is no,
-    /// because it may bring another purge. So a node that catches up replaces its log once, instead
-    /// of once for each group.
+    /// Whether the group has no purge left to do. While a received snapshot waits for its files the
+    /// answer is no, because that snapshot may bring another purge. So a node that catches up
+    /// replaces its log once, instead of once for each group.
     private func isPurged(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group] else { return true }
         return state.purgeGeneration <= state.runs.keptCount && state.runs.awaited == nil
@@ -146,11 +155,11 @@ extension HistoryStore.Group {
         return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(purge) }
     }
 
-    /// The merges that are due, then the purges, then the trims.
+    /// The inputs of each rewrite that is due: first the merges, then the purges, then the trims.
     func merges(in scope: RunScope, under settings: HistorySettings) -> [[Run]] {
-        // A purge begins only when the durable snapshot includes the flush that ordered it, its
-        // generation. A fetched file may have been through a later purge already, and is left alone
-        // until the replica has reached that one.
+        // A purge begins only when the durable snapshot includes the flush that ordered it;
+        // `keptCount` is that snapshot's last flush. A fetched file may have been through a later
+        // purge already, and is left alone until the replica has applied that purge.
         let generation = purge?.generation ?? 0
         guard generation <= runs.keptCount, !isEnded else { return [] }
         let merges = runs.merges(under: settings).filter { runs in

@@ -1,10 +1,12 @@
 public import Base
 
 /// Runs the reads of flushed entries (readings) on workers. If a reading meets a damaged or missing
-/// history file, the store borrows the block from another replica and starts the reading again. So
-/// a client does not wait for the repair.
+/// history file, the store fetches ("borrows") the block with the wanted entry from another
+/// replica, and starts the reading again. So a client does not wait for the file's repair.
 extension HistoryStore {
     struct Reading: Sendable {
+        /// Who gets the result: a caller on this node, with its id for the request, or a job of
+        /// another replica.
         enum Reader: Sendable {
             case node(ticket: UInt64)
             case peer(RunPeer, HistoryJob)
@@ -16,7 +18,9 @@ extension HistoryStore {
         let deadline: Instant
         /// The history files that the worker was given.
         var runs: [Run] = []
+        /// The entry that the worker could not read.
         var missing: FlushedPlace?
+        /// Selects the replica to ask. Each retry takes the next one.
         var attempt: Int
         var failures = 0
     }
@@ -25,7 +29,7 @@ extension HistoryStore {
     static var readingTimeout: Duration { .seconds(8) }
     private static var borrowedBlocksMaximum: Int { 1_024 }
 
-    /// Starts a reading. The directive `read` follows, with the same ticket.
+    /// Starts a reading. Its result comes later in the directive `read`, with the same ticket.
     public mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
@@ -45,11 +49,14 @@ extension HistoryStore {
                 deadline: now + Self.readingTimeout, attempt: attempt))
     }
 
+    /// The files that the reading may use. A reading for another replica may also use those that a
+    /// former replica of this node has left behind.
     private func readableRuns(for reading: Reading) -> [Run] {
         guard case .peer = reading.reader else { return runs(of: reading.group) }
         return runs(of: reading.group) + orphanedRuns(wantedBy: reading.group)
     }
 
+    /// Gives the reading to a worker, with the group's present history files (runs).
     private mutating func run(_ job: HistoryJob, _ reading: Reading) {
         var reading = reading
         reading.runs = readableRuns(for: reading)
@@ -92,6 +99,8 @@ extension HistoryStore {
         }
     }
 
+    /// Asks another replica for the missing block, or fails the reading. A reading for another
+    /// replica never borrows, because that replica asks the others itself.
     private mutating func borrow(_ job: HistoryJob, _ reading: Reading, at now: Instant) {
         guard let place = reading.missing, case .node = reading.reader,
             reading.flushed.borrowedChunks(at: place) == nil, now < reading.deadline,

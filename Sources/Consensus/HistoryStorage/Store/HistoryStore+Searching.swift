@@ -1,18 +1,18 @@
 import Base
 import LogStorage
 
-/// While no replica supplies a history file (run) or an attachment part, the node looks for it in
-/// its own directory. An operator may have put a copy from a backup there. The node reports each
-/// copy that it refuses.
+/// While no replica supplies a missing history file (run) or attachment part, the node searches its
+/// own data directory for it, because an operator may have put a copy from a backup there. The node
+/// reports each copy that it refuses. This has nothing to do with users' searches for messages.
 ///
-///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
+///     list the directory ──▶ wait for removals ──▶ check and adopt each file ──▶ pause ──▶ again
 extension HistoryStore {
     struct Searching: Sendable {
         let group: ReplicaGroupID
         /// The files to check. The last element comes next.
         var runs: [Run] = []
         var parts: [AttachmentPart] = []
-        /// The scanner as it was before the step that a worker is doing.
+        /// A worker checks a history file in steps. This is its scanner before the present step.
         var scanner: RunScanner?
         /// Whether that step failed in an earlier check. If it passes now, the file was replaced,
         /// and is checked from its beginning.
@@ -20,7 +20,7 @@ extension HistoryStore {
         /// The scanners of failed checks, just before the step that failed. The next check repeats
         /// only that step, so a damaged file is not read in full every 5 s.
         var failed: [RunScanner] = []
-        /// Each refusal is reported once.
+        /// The files whose refusal was reported, so that each is reported only once.
         var refused: [FileName] = []
     }
 
@@ -49,8 +49,8 @@ extension HistoryStore {
             searching.parts = parts.filter(state.parts.missing.contains)
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
             jobs[job] = .searching(searching)
-            // Wait for pending removals, because the list may have a file of an abandoned history
-            // that is about to go.
+            // Wait for pending removals, because the list may have a file that is about to be
+            // removed, with messages that a recovery or a restore gave up.
             return directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
         case .written, .outOfSpace: break
         case .worked(.checked(let scanner)) where searching.isRepeat || !scanner.isAtEnd:
@@ -76,8 +76,9 @@ extension HistoryStore {
         checkNext(job, searching, at: now)
     }
 
-    /// Reports the files that have missing flushes, but do not belong to the group's history. Those
-    /// that another group lists were not meant for this one.
+    /// Reports the files that contain flushes which the replica lacks, but do not belong to the
+    /// group's history. It skips the files of other groups on this node, which were not meant for
+    /// this one.
     private mutating func refuseOthers(
         among names: [RunName], than history: KnownHistory, _ searching: inout Searching
     ) {

@@ -1,32 +1,36 @@
 import Base
 import Settings
 
-/// Answers to the questions of other replicas.
+/// Answers other replicas that fetch history files (runs), single blocks or attachment parts from
+/// this node.
 extension HistoryStore {
     /// A piece of a history file on its way to another replica.
     struct Copying: Sendable {
         let group: ReplicaGroupID
         let name: RunName
         let offset: Int
+        /// The other replica's id for its question, which the answer repeats.
         let question: HistoryJob
         let peer: RunPeer
     }
 
-    /// A history file that another replica is fetching. It stays on the disk when a merge replaces
-    /// it.
+    /// A history file that another replica is fetching. The file stays on the disk for that, even
+    /// if a merge replaces it.
     struct Loan: Sendable {
         let name: RunName
         let until: Instant
     }
 
-    /// How long a history file stays after a question for it: time enough to try the other
-    /// replicas.
+    /// How long a history file stays after a request for it. In this time the fetching replica can
+    /// try the other replicas and come back.
     private var loanDuration: Duration { settings.answerTimeout * Self.failuresMaximum }
 
     mutating func serve(
         _ question: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer, at now: Instant
     ) {
         let runs = groups[group]?.runs ?? RunSet()
+        // Besides the group's intact files, serve files of orphans (groups that have files here but
+        // no replica) that the group's leader wants.
         var others = orphanedRuns(wantedBy: group)
         if question.content.acceptsDamage { others += runs.damaged }
         var answer = HistoryMessage.Content.nothing
@@ -44,6 +48,7 @@ extension HistoryStore {
                 Copying(
                     group: group, name: name, offset: offset, question: question.job, peer: peer))
             let range = offset..<min(offset + count, run.bytes)
+            // Keep the file for further questions, unless this is its last piece.
             let isLent = range.upperBound < run.bytes
             let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
             groups.update(group) { $0.loans[peer.node] = loan }
@@ -77,10 +82,11 @@ extension HistoryStore {
     }
 
     /// The history files that must not be removed yet: those that other replicas are fetching, and
-    /// those from which this node's own fetch takes chunks.
+    /// those from which this node's own fetch copies entries (its donors).
     func runsInUse(_ state: Group, at now: Instant) -> [RunName] {
         var names = state.loans.values.filter { $0.until > now }.map(\.name)
         // A loan ends when the last piece is requested, but a worker must still read that piece.
+        // That matters only if there are replaced files that wait to be removed (`lingering`).
         if !state.runs.lingering.isEmpty {
             for case .copying(let copying) in jobs.values { names.append(copying.name) }
         }

@@ -8,7 +8,8 @@ public enum SupplyOrder: Sendable {
     case begin(ReplicaGroupID, runs: [Run], parts: [AttachmentPart])
     /// Exactly the bytes that the store has asked for.
     case take(Bytes)
-    /// Removes the group's other history files, which a replica would take for its own.
+    /// Removes the group's other history files. They may have messages that the backup lacks, and
+    /// the new replica would take them for its own.
     case clear
     /// The files stay like any others of the group.
     case end
@@ -23,16 +24,16 @@ public enum SupplyReport: Hashable, Sendable {
     // Each of the following reports ends the supply.
     case damaged(FileName, what: String)
     case outOfSpace(FileName)
-    /// The group's files have changed meanwhile, for example through a replica that was created.
+    /// Something else has changed the group's files meanwhile, such as a new replica on this node.
     case disturbed
 }
 
 /// Receives the history files (runs) and attachment parts of a group that is rebuilt from a backup,
-/// one file at a time. They are listed like the files that a start finds, until the group has a
-/// replica.
+/// one file at a time. Until the group has a replica, the store treats them like files that it has
+/// found at its start: it keeps them, but serves no reads from them.
 ///
-///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
-///          └─yes──▶ checked ──intact─────────────────────────────┘
+/// A file that the node has already is checked, and kept if it is intact. Any other history file is
+/// received in pieces under a temporary name, checked, and then renamed. A part comes in one piece.
 extension HistoryStore {
     struct Supplying: Sendable {
         enum Phase: Sendable {
@@ -67,13 +68,14 @@ extension HistoryStore {
         return (job, state)
     }
 
-    /// `Directive.supply` follows.
+    /// Carries out the order. The answer follows as the directive `supply`.
     public mutating func handle(_ order: SupplyOrder) {
         switch order {
         case .begin(let group, let runs, let parts):
             endSupply()
             let job = nextJob()
             supplying = job
+            // Stop asking the group's leader which of the files may be deleted.
             groups[group, default: Group()].offering = nil
             beginFile(job, Supplying(group: group, runs: runs, parts: parts))
         case .take(let bytes): if let (job, state) = supply { take(bytes, job, state) }
@@ -120,14 +122,14 @@ extension HistoryStore {
             guard groups.values.contains(where: { $0.runs.all.contains(run) }) else {
                 return askForFile(job, state)
             }
-            // List the file now, or the other groups that use it may remove it during the check.
-            list(state)
+            // Record the file now, or the other groups that use it may remove it during the check.
+            recordFile(state)
             work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .flushing)
         } else if let part = state.part {
             guard groups.values.contains(where: { $0.parts.has(part) }) else {
                 return askForFile(job, state)
             }
-            list(state)
+            recordFile(state)
             work(job, .readPart(part), .flushing)
         } else {
             state.phase = .whole
@@ -183,12 +185,13 @@ extension HistoryStore {
 
     private mutating func finishFile(_ job: HistoryJob, _ state: Supplying) {
         var state = state
-        list(state)
+        recordFile(state)
         state.place += 1
         beginFile(job, state)
     }
 
-    private mutating func list(_ state: Supplying) {
+    /// Records the present file in the group's lists, which keeps it from being removed.
+    private mutating func recordFile(_ state: Supplying) {
         groups.update(state.group) { group in
             if let run = state.run { group.runs.add(run, isConfirmed: false) }
             if let part = state.part { group.parts.add(part) }
@@ -197,9 +200,10 @@ extension HistoryStore {
 
     // MARK: The end
 
-    /// Removes the group's other history files. They may be of the lost history and have the same
-    /// flush numbers, and a replica trusts a file if its state has no stamp to check it by. So they
-    /// must be gone for good before the log records the new replica.
+    /// Removes the group's other history files. They may be of the lost history, and have the same
+    /// flush numbers as files that the new replica expects. Each flush has a random id that tells
+    /// such files apart, but a state from an old backup lacks these ids. So these files must be
+    /// gone for good before the log records the new replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }
@@ -215,6 +219,7 @@ extension HistoryStore {
         directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
     }
 
+    /// Whether the group has all the supplied files, and still no replica on this node.
     private func isWhole(_ state: Supplying) -> Bool {
         guard let group = groups[state.group], !group.isOpen else { return false }
         return Set(group.runs.all).isSuperset(of: state.runs)
@@ -229,8 +234,8 @@ extension HistoryStore {
     private mutating func endSupply() {
         guard let (job, state) = supply else { return }
         if let output = state.output {
-            // A file that is getting its name would otherwise stay without anybody listing it.
-            if output.isNamed { list(state) }
+            // A file that is being renamed would otherwise stay on disk, and belong to no group.
+            if output.isNamed { recordFile(state) }
             remove([output.file])
         }
         end(job)

@@ -13,7 +13,7 @@ public struct HistoryJob: Identifier {
 
 /// The chat history on one node's disk, for all its message groups. It consists of history files,
 /// which the code calls runs, and of attachment parts. The store writes, reads, merges, indexes,
-/// fetches and scrubs them. `HistoryStorage.md` follows one file through its life.
+/// fetches and scrubs them. `HistoryStorage.md` follows one file from its flush to its removal.
 ///
 /// The store does no I/O itself. Each task is a job, which waits for exactly one thing at a time: a
 /// worker thread, the disk, another replica or a timer.
@@ -22,9 +22,9 @@ public struct HistoryStore: Sendable {
     public enum Directive: Sendable {
         /// For the disk's bulk lane, the queue for all writes but those of the log.
         case disk([StorageDirective])
-        /// Report with `completed(_:with:at:)`.
+        /// Have a worker thread do this step. Report with `completed(_:with:at:)`.
         case work(HistoryJob, HistoryWork)
-        /// Report with `completed(_:with:at:)`, too.
+        /// Send this request to the S3 bucket. Report with `completed(_:with:at:)`.
         case bucket(HistoryJob, ObjectRequest)
         /// Send it to one of the group's other replicas. `attempt` selects the replica.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
@@ -35,9 +35,10 @@ public struct HistoryStore: Sendable {
         case offer(ReplicaGroupID, HistoryMessage)
         /// The result of `read`. If `isRefusal`, nobody could read the entries.
         case read(ticket: UInt64, Bytes, isRefusal: Bool)
-        /// The history file of a flush is durable.
+        /// The history file of a flush is durable. `rows` is the packed state of each chat without
+        /// the flushed entries, for the state machine.
         case flushed(ReplicaGroupID, HistoryFlush, rows: any Sendable)
-        /// All history files up to the awaited flush are durable.
+        /// All files that a received snapshot was waiting for (see `expect`) are durable.
         case arrived(ReplicaGroupID, HistoryFlush)
         /// Other replicas have merged the awaited snapshot's last flush with later ones, so the
         /// replica needs a newer snapshot.
@@ -45,7 +46,7 @@ public struct HistoryStore: Sendable {
         /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
         case wantLogCheck
         case logChecked([LogDamage])
-        /// The answer to a `SupplyOrder`.
+        /// The answer to a `SupplyOrder`, by which an operator supplies files from a backup.
         case supply(SupplyReport)
         case observe(HistoryObservation)
     }
@@ -58,15 +59,19 @@ public struct HistoryStore: Sendable {
         case indexing(Indexing)
         case fetching(Fetching)
         case partFetching(PartFetching)
+        /// Looks in the data directory for copies that an operator has put there.
         case searching(Searching)
         case reading(Reading)
+        /// Reads an attachment part from the bucket.
         case coldReading(ColdReading)
+        /// Sends a piece of a history file to another replica.
         case copying(Copying)
         case supplying(Supplying)
         case verifying(Verifying)
         case scrubbing
     }
 
+    /// The end of what a job has waited for: a worker, the disk, a timer (`woke`) or an answer.
     enum JobEvent: Sendable {
         case worked(HistoryResult.Outcome)
         case written
@@ -80,10 +85,11 @@ public struct HistoryStore: Sendable {
     struct Group: Sendable {
         var runs = RunSet() { didSet { mayHaveWork = true } }
         var parts = PartSet() { didSet { mayHaveWork = true } }
+        /// The last purge that the group's log has ordered.
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// The stamps, or random ids, of the group's flushes up to `runs.flush`.
         var stamps = FlushStamps()
-        /// Nil until the replica knows that users search the group.
+        /// The state of text searches. Nil until the replica knows that users search the group.
         var searches: Searches?
         /// The groups from which this one was split. Nil if there are none, and for a new replica
         /// until it receives a snapshot with a flush.
@@ -102,15 +108,17 @@ public struct HistoryStore: Sendable {
         var flushing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
+        /// The job that looks in the data directory for files that an operator has put there.
         var searching: HistoryJob?
         var verifying: HistoryJob?
-        /// Nil unless the group has no replica here, and waits for its leader's permission to
-        /// delete the files.
+        /// The offer of the files to the group's leader, which must allow their deletion. Nil if
+        /// the group has a replica here.
         var offering: Offering?
-        /// The nodes without a replica that have offered missing files, and until when they are
-        /// asked for them.
+        /// The nodes without a replica that have offered files which this replica lacks, and until
+        /// when this replica asks them for those files.
         var lenders: SortedMap<NodeID, Instant> = SortedMap()
-        /// Whether the group is known never to have been recovered from a lost majority.
+        /// Whether the group is known never to have been recovered from a lost majority. Then no
+        /// file can have entries that the group has given up.
         var hasOneHistory = false
         /// A half-fetched history file that no job continues at the moment.
         var partial: RunOutput? { didSet { mayHaveWork = true } }
@@ -120,7 +128,8 @@ public struct HistoryStore: Sendable {
         var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
         /// Missing flushes for which another replica has asked in vain.
         var lostFlushes: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
-        /// What the other nodes are fetching.
+        /// The history file that each other node is fetching from this one. It stays on the disk
+        /// even if a merge replaces it.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited flush.
         var hasArrived = false
@@ -132,8 +141,10 @@ public struct HistoryStore: Sendable {
         var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
     }
 
+    /// A hash of the cluster's name.
     let cluster: UInt64
     let settings: HistorySettings
+    /// Fetches use the piece size and the rate limit of snapshot transfers.
     let transfer: ReplicaSettings
     let indexer: (any ChunkIndexer)?
     var random: SeededRandom
@@ -157,8 +168,10 @@ public struct HistoryStore: Sendable {
     /// When all bytes fetched so far would have arrived at the permitted rate. The next fetch waits
     /// until then.
     var fetchesFreeAt = Instant(nanoseconds: 0)
+    /// `isAmple` is false while the disk is low on space, which stops merges and indexing.
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
+    /// The state of reads from the bucket.
     private var boxedCold: Boxed<ColdState>
     var cold: ColdState {
         get { boxedCold.read { copy $0 } }
@@ -170,7 +183,7 @@ public struct HistoryStore: Sendable {
     public internal(set) var isOutOfSpace = false
     /// The cluster's format, as far as this node knows it.
     public var format: ClusterFormat = .first
-    /// Merging slows down while this is set.
+    /// Whether the syncs of the write-ahead log are slow. Merging then slows down.
     public var isLogSlow = false
     /// No merge begins and no part is removed while this is set: a backup needs the files of the
     /// states that it has captured.
@@ -195,7 +208,8 @@ public struct HistoryStore: Sendable {
             if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }
         }
         leftovers = []
-        // After a power cut, the end of a file may have other bytes than were written.
+        // After a power cut, the unsynced end of a file may have other bytes than were written. So
+        // a half-fetched file is resumed this far before its end.
         let unsyncedBytes = 2 * (settings.stepBytes + RunLayout.pageSpanBytes)
         for file in names where file.text.hasSuffix(RunName.unfinishedSuffix) {
             let bytes = files.byteCount(of: file) - unsyncedBytes
@@ -238,8 +252,8 @@ public struct HistoryStore: Sendable {
     /// snapshots that were passed to `open`.
     public mutating func begin(at now: Instant) {
         guard let files = leftovers.take() else { return }
-        // The names that a start finds may be only in the kernel's memory. Sync them first, so that
-        // no file is removed in favour of one that a power cut could take back.
+        // The directory entries that a start finds may not be on the disk yet. Sync them first, so
+        // that no file is removed in favour of one that a power cut could take back.
         if !groups.isEmpty { directives.append(.disk([.synchronizeDirectory])) }
         remove(files)
         nextScrub = now + min(settings.scrubInterval, Self.firstScrubDelay)
@@ -255,7 +269,9 @@ public struct HistoryStore: Sendable {
         _ contents: FlushedContents = FlushedContents()
     ) {
         groups[group, default: Group()].isOpen = true
+        // Share the files that the replica needs and that other groups have here after a split.
         inherit(contents, after: .none, by: group)
+        // Begin with a random replica, so that the nodes do not all ask the same one.
         let attempt = random.below(64)
         let history = KnownHistory(in: scope(of: group), through: flush, stamps: contents.stamps)
         groups.update(group) {
@@ -269,7 +285,7 @@ public struct HistoryStore: Sendable {
         resumeIndexing(of: group)
     }
 
-    /// The replica was removed. Its readings still get an answer.
+    /// The replica was removed. Its running reads still get an answer.
     public mutating func close(_ group: ReplicaGroupID, at now: Instant) {
         guard var state = groups[group] else { return }
         for case let job? in [state.flushing, state.fetching, mergingJob(of: group)] {
@@ -289,7 +305,8 @@ public struct HistoryStore: Sendable {
         proceed(at: now)
     }
 
-    /// Removes the files of a group without a replica here, but for those that other groups list.
+    /// Removes the files of a group without a replica here, except those that it shares with other
+    /// groups after a split.
     public mutating func discard(_ group: ReplicaGroupID) {
         guard canDiscard(group), let state = groups[group] else { return }
         groups[group] = nil
@@ -313,7 +330,8 @@ public struct HistoryStore: Sendable {
         proceed(at: now)
     }
 
-    /// The replica's durable snapshot reaches `flush`.
+    /// Records that the replica's durable snapshot now includes `flush`, so the files up to there
+    /// may be merged.
     public mutating func keep(_ flush: HistoryFlush, of group: ReplicaGroupID, at now: Instant) {
         let generation = groups[group]?.purgeGeneration ?? 0
         groups.update(group) {
@@ -342,8 +360,9 @@ public struct HistoryStore: Sendable {
             $0.awaited = contents
             $0.hasArrived = false
         }
-        // The new snapshot may be of another history, so a running download must be confirmed
-        // again. A file of flushes that the replica has already needs no confirmation.
+        // The new snapshot may be of another history, so another replica must confirm again that a
+        // running download belongs to it. A file of flushes that this replica has already applied
+        // needs no confirmation.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
             fetching.download?.run.name.reach ?? 0 > state.runs.flush.number
@@ -402,7 +421,7 @@ public struct HistoryStore: Sendable {
         }
     }
 
-    /// There is no replica to ask.
+    /// Reports that the directive `ask` has found no replica to ask.
     public mutating func unanswered(_ job: HistoryJob, at now: Instant) {
         guard timers[job]?.isAsking == true else { return }
         handle(.answered(.nothing, from: nil), for: job, at: now)
@@ -506,7 +525,7 @@ public struct HistoryStore: Sendable {
         nextDeadline = timers.values.reduce(nextScrub) { Instant.earliest($0, $1.at) }
     }
 
-    /// The time that so many bytes take at a rate; none at a rate of 0.
+    /// The time that this many bytes take at a rate; none at a rate of 0.
     func duration(ofBytes bytes: Int, perSecond rate: Int) -> Duration {
         rate > 0 ? .microseconds(bytes * 1_000_000 / rate) : .zero
     }
@@ -527,7 +546,7 @@ public struct HistoryStore: Sendable {
         directives.append(.disk(files.map(StorageDirective.remove) + [.synchronizeDirectory]))
     }
 
-    /// Nil unless a replica reads the history file, and knows of no damage.
+    /// Nil unless a replica here uses the history file, and knows of no damage to it.
     func intactRun(_ name: RunName) -> Run? {
         groups.values.lazy.compactMap { $0.runs.intact.first { $0.name == name } }.first
     }

@@ -4,6 +4,10 @@ import Settings
 /// Tracks the history files (runs) of one group on this disk, including those that it has inherited
 /// in a split. Their names say which flushes they cover, so there is no manifest. A hole is a range
 /// of flushes that no intact file covers.
+///
+/// After a recovery or a restore, a group can make flushes with the same numbers again, but with
+/// other messages. The old and the new sequence of flushes are different *histories*, and a replica
+/// must read only files of its own (`KnownHistory`).
 struct RunSet: Sendable {
     /// The files that readers use, ascending. None has all flushes of another.
     private(set) var intact: [Run] = []
@@ -13,21 +17,24 @@ struct RunSet: Sendable {
     /// Files that a larger one has replaced. They stay until the durable snapshot reaches the flush
     /// `until`, because a start with an older snapshot needs them.
     private var displaced: [(run: Run, until: UInt64)] = []
-    /// Files with flushes after `flush`, or that no replica has confirmed yet. They may have
-    /// messages that a recovery or restore gave up, so nothing reads them.
+    /// Files with flushes after `flush`, and files that are not known to be of the replica's
+    /// history. Nothing reads them, because they may have messages that a recovery or restore gave
+    /// up.
     private(set) var ahead: [Run] = []
-    /// The history files of `ahead` that another replica has named as belonging to the awaited
-    /// history.
+    /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
+    /// example because another replica has named them when asked for a missing flush.
     private var confirmed: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none
-    /// The last flush in the replica's durable snapshot. A start trusts history files only that
-    /// far, so only these are merged.
+    /// The number of the last flush in the replica's durable snapshot. After a restart the replica
+    /// trusts history files only that far, so only these are merged.
     private(set) var keptCount: UInt64 = 0
-    /// The last flush of a received snapshot, which waits for its history files.
+    /// The last flush of a snapshot that the replica has received. The snapshot is installed only
+    /// when its history files have been fetched.
     private(set) var awaited: HistoryFlush?
-    /// Flushes at which other nodes say that one of their files or holes begins. A hole is asked
-    /// for in sections between them.
+    /// Flushes at which other nodes say that one of their files or holes begins. The replica asks
+    /// for each section of a hole between these edges separately, so that one lost file does not
+    /// hide the files after it.
     private var foreignEdges: [UInt64] = []
 
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
@@ -72,7 +79,7 @@ struct RunSet: Sendable {
     /// Stops the process if a replica could read a history file that is not known to be of its
     /// history.
     func checkInvariants(of group: ReplicaGroupID) {
-        invariant(keptCount <= flush.number, "\(group) keeps seal \(keptCount) of \(flush.number)")
+        invariant(keptCount <= flush.number, "\(group) keeps flush \(keptCount) of \(flush.number)")
         let starts = intact.map(\.name.first)
         invariant(starts == starts.sorted(), "the runs of \(group) begin at \(starts)")
         for name in readable.map(\.name) {
@@ -106,19 +113,19 @@ struct RunSet: Sendable {
 
     mutating func forgetEdges() { foreignEdges = [] }
 
-    /// The history file of this name, also if a merge has replaced it.
+    /// The history file of this name for another replica to fetch, also if a merge has replaced it.
     func lendable(_ name: RunName) -> Run? {
         intact.first { $0.name == name } ?? displaced.first { $0.run.name == name }?.run
     }
 
-    /// The history files that may have chunks of this one. They need not be trusted: checksums
-    /// decide.
+    /// The local history files from which a fetch of `name` may copy entries. They need not be
+    /// trusted, because the checksums of the fetched file show whether the copied bytes are right.
     func donors(for name: RunName) -> [Run] {
         (readable + ahead).filter { $0.name.flushes.overlaps(name.flushes) }
     }
 
-    /// Whether a file that was put into the directory has missing flushes, and belongs to the
-    /// replica's history.
+    /// Whether a file that was put into the directory has flushes that the replica lacks, and
+    /// belongs to the replica's history.
     func canAdopt(_ name: RunName, into history: KnownHistory) -> Bool {
         history.verdict(on: name) == .belongs && !ahead.contains { $0.name == name }
             && holes.contains { $0.overlaps(name.flushes) }
@@ -138,7 +145,7 @@ struct RunSet: Sendable {
         intact = trusted.sorted { $0.name.first < $1.name.first }
     }
 
-    /// The replica is gone. The files stay until they are discarded, or another one uses them.
+    /// The replica is gone. The files stay until they are discarded, or another replica uses them.
     mutating func close() {
         let files = all
         self = RunSet()
@@ -159,7 +166,7 @@ struct RunSet: Sendable {
     }
 
     /// Starts waiting for another snapshot, which may be of another history. So the fetched files
-    /// stay, but a replica must name them again before they are used.
+    /// stay, but must be confirmed again before they are used.
     mutating func expect(_ flush: HistoryFlush?) {
         awaited = flush
         confirmed = []
@@ -184,8 +191,8 @@ struct RunSet: Sendable {
         intact.insert(run, at: intact.indices.lowerBound { intact[$0].name.first < name.first })
     }
 
-    /// This group or another one has found damage in the history file. A group that reads the file
-    /// keeps it as damaged, and a group that had it only ahead drops it.
+    /// This group or another one has found damage in the history file. If this group reads the
+    /// file, it moves to `damaged`. If it is only in `ahead`, it is dropped.
     mutating func recordDamage(of name: RunName) {
         confirmed.removeAll { $0 == name }
         dropUnconfirmed(name)
@@ -215,8 +222,16 @@ struct RunSet: Sendable {
     }
 
     /// Takes out the files of `ahead` that must go: those within a confirmed file, and some
-    /// unconfirmed ones. An unconfirmed file must go if a purge covers it, or if a start with a
-    /// snapshot at `end` would either trust it or refuse to run because of it.
+    /// unconfirmed ones. An unconfirmed file must go in three cases:
+    ///
+    /// - A purge would have to rewrite it.
+    /// - It has no flush after `end`, so a start with a snapshot at `end` would trust it. Which
+    ///   files were unconfirmed is not stored.
+    /// - Its lineage (the id of the group's first flush) differs, so such a start would refuse to
+    ///   run.
+    ///
+    /// - Parameter end: the last flush of the replica's state, or of the received snapshot that it
+    ///   is about to install.
     mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name
@@ -269,6 +284,8 @@ struct RunSet: Sendable {
         return merges.sorted { $0.bytes < $1.bytes }.map(\.runs)
     }
 
+    /// The most files from `start` on that make up an aligned range: its number of flushes is a
+    /// power of `runsMerged`, and it begins after a multiple of that number.
     private func largestMerge(from start: Int, under settings: HistorySettings) -> ArraySlice<Run> {
         let before = intact[start].name.first - 1
         var (end, bytes, reached) = (start + 1, 0, before)

@@ -12,7 +12,8 @@ public struct PeerFrameDecoder: Sendable {
 
     private let formats: ClosedRange<ClusterFormat>
 
-    /// - Parameter formats: frames in others are refused before anything else of them is read.
+    /// - Parameter formats: the cluster formats to accept. A frame in another format is refused
+    ///   before the rest of it is read.
     public init(formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) {
         self.formats = formats
     }
@@ -58,6 +59,7 @@ public struct PeerFrameDecoder: Sendable {
         guard let kind = PeerFrame.Kind(rawValue: rawKind) else {
             throw PeerFrameFailure.kind(rawKind)
         }
+        // Two reserved bytes. `PeerFrame` shows the layout of the header.
         _ = try reader.read(UInt16.self)
         let count = Int(try reader.read(UInt32.self))
         guard count <= PeerFrame.payloadBytesMaximum else {

@@ -24,7 +24,7 @@ public struct PeerSection: Hashable, Sendable {
         case createReplica = 9
         /// The answer to `createReplica`, with the new replica's id.
         case replicaCreated = 10
-        /// The preferred leader asks for the leadership.
+        /// The node that should lead the group asks the present leader to transfer the leadership.
         case claim = 11
         /// A node without a replica asks for the group's leader.
         case whoLeads = 12
@@ -36,27 +36,29 @@ public struct PeerSection: Hashable, Sendable {
         case proposalFailed = 15
         /// The ZooKeeper sessions from which the sender has had requests lately.
         case touches = 16
-        /// How far the logs of both nodes reach, as the sender knows it.
+        /// How far the sender's and the receiver's write-ahead logs reach, as the sender knows it.
+        /// This reveals a disk that was set back to an older state.
         case logReport = 17
-        /// A leader whose disk is low asks a voter to claim the leadership.
+        /// A leader that should not lead, for example because its disk is nearly full, asks a voter
+        /// to send a `claim`.
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index.
         case revocationsKnown = 19
-        /// After a `proposalFailed`, the sender has stopped sending the commands of that
-        /// connection.
+        /// The answer to `proposalFailed`: the sender has stopped sending the commands of that
+        /// client's connection, so the leader no longer needs to refuse them.
         case proposalsEnded = 20
         /// A `proposal` that only the leader of the named term may accept.
         case proposalInTerm = 21
-        /// A client's `reconfig`, for the group's leader.
+        /// A ZooKeeper client's `reconfig`, for the group's leader.
         case reconfiguration = 22
         /// The leader has refused a `reconfiguration`.
         case reconfigurationRefused = 23
-        /// The ZooKeeper sessions that were silent under the previous leader, which has transferred
-        /// its leadership to the receiver.
+        /// After a transfer of the leadership, tells the new leader from which ZooKeeper sessions
+        /// the previous one has heard nothing in its whole term.
         case silentSessions = 24
         /// A question or an answer about history files.
         case history = 25
-        /// The sender has no space for the leader's commands.
+        /// A follower tells its leader that its disk is too full to store commands.
         case noSpace = 26
         /// The group has ended in a split, and so has its stream of entries.
         case streamEnd = 96
@@ -65,7 +67,8 @@ public struct PeerSection: Hashable, Sendable {
     public var kind: Kind
     public var group: ReplicaGroupID
     public var body: Bytes
-    /// Whether the sender may keep the section for the next frame. The receiver is not told.
+    /// Whether the sender may hold the section back briefly, so that it shares a frame with later
+    /// ones. The receiver is not told.
     public var isDeferrable: Bool
 
     public init(kind: Kind, group: ReplicaGroupID, body: Bytes, isDeferrable: Bool = false) {
@@ -75,10 +78,10 @@ public struct PeerSection: Hashable, Sendable {
         self.isDeferrable = isDeferrable
     }
 
-    /// What a frame with a single section can hold.
+    /// The most bytes of sections in one frame. The count of the sections takes the other 4 bytes.
     public static let encodedBytesMaximum = PeerFrame.payloadBytesMaximum - 4
 
-    /// Bytes that this section takes in a frame.
+    /// Bytes that this section takes in a frame: 9 for its kind, group and length, and its body.
     public var encodedBytes: Int { 9 + body.count }
 
     public static func encode(_ sections: [PeerSection]) -> Bytes {

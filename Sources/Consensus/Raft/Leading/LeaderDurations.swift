@@ -4,13 +4,16 @@ import Settings
 /// The durations that a leader derives from its settings. They are computed once, because dividing
 /// a `Duration` is slow.
 struct LeaderDurations: Sendable {
-    /// A disk counts as stalled when a write has waited longer than this.
+    /// A disk counts as stalled when a write has waited longer than this: about three eighths of
+    /// the shortest election timeout. If other voters have faster disks, the leader then stops its
+    /// heartbeats, to make way for one of them.
     let diskStall: Duration
-    /// A heartbeat that is this late shows that the process was suspended.
+    /// If a heartbeat is overdue by this much when the leader sends it, the leader's process was
+    /// suspended.
     let suspension: Duration
-    /// The interval between heartbeats to the learners of a group that has many. It is a multiple
-    /// of the voters' interval, and less than half of the time after which a learner or its leader
-    /// considers the other one silent.
+    /// The interval between heartbeats to the learners of a group that has many learners. It is a
+    /// multiple of the voters' interval, and less than half of the time after which a learner or
+    /// its leader considers the other one silent.
     let learnerHeartbeat: Duration
 
     init(_ settings: RaftSettings) {

@@ -8,9 +8,9 @@ import Settings
 /// - Each submitted request gets exactly one `.finished`, within `requestTimeout`.
 /// - A request that a leader refused goes to the next leader. A request with an unknown result is
 ///   retried only if that is harmless.
-/// - Users' commands to one group are never reordered, whatever leaders come and go. That also
-///   holds for the commands about one partition when a split ends its group. It holds likewise
-///   among users' queries, and among the node's own requests.
+/// - Users' commands to one group are never reordered, whatever leaders come and go. The commands
+///   about one partition also keep their order when a split ends their group. Users' queries keep
+///   their order among themselves too, and so do the node's own requests.
 /// - A leader gets users' requests only as fast as it answers. The excess ends as `overloaded`.
 public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// What the router wants done, in array order.
@@ -19,15 +19,17 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case send(RoutedRequest, to: NodeID)
         /// Tell another node what became of its request.
         case reply(RequestResult, to: Requester, in: ReplicaGroupID)
-        /// The only result of a request that was submitted here. Never `.lost`: the router sends
-        /// such a request again.
+        /// The only result of a request that was submitted here. Never `.lost`, which means that
+        /// another leader's entry has replaced the command in the log: the router then sends it
+        /// again.
         case finished(Purpose, RequestResult, of: SubmittedRequest)
         /// The group has ended and has answered all requests. New ones may go to the successors.
         case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
-    /// The numbers of the streams that one node has sent here for one group. `GroupRoute` explains
-    /// streams.
+    /// The numbers of the streams that one node has sent here for one group. A stream is a series
+    /// of requests. Once one of them is refused, so are the rest, and the sender sends them again
+    /// in their old order as a new stream. So no request overtakes another.
     private struct Arrivals: Sendable {
         var newest: UInt64 = 0
         /// The newest stream in which this node refused a request.
@@ -41,6 +43,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     }
 
     private var environment: RoutingEnvironment
+    /// For each group, its route, which holds this node's waiting requests to that group.
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     /// The next deadline of each route that has waiting requests. Idle routes are left out, so the
     /// event loop never visits them.
@@ -53,8 +56,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// - Parameters:
     ///   - nodes: all nodes of the cluster. Any of them may know where a group has moved.
     ///   - groups: the voters of each group, as far as known.
-    ///   - first: no earlier incarnation of this node may have used the numbers that follow, since
-    ///     peers may still answer its requests.
+    ///   - first: requests get the numbers after this one. No earlier incarnation of this node may
+    ///     have used them, since peers may still answer its requests.
     public init(
         own: NodeID, nodes: [NodeID] = [], groups: SortedMap<ReplicaGroupID, [NodeID]>,
         numberedFrom first: UInt64, settings: RouterSettings
@@ -98,8 +101,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
-    /// The time since which at least half of the routes with users' commands have had one queued
-    /// for a known leader; nil if fewer have. One slow leader among many therefore does not count.
+    /// Since when users' commands have been queueing here because the leaders are too slow. Nil
+    /// unless they queue for at least half of the groups for which this node has such commands. So
+    /// one slow leader among many does not count.
     public var commandsQueuedSince: Instant? {
         let busyCount = routes.values.count(where: \.hasCommands)
         let times = routes.values.compactMap(\.commandsQueuedSince).sorted()
@@ -116,9 +120,11 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// - Parameter nodes: all nodes of the cluster, this one too.
     public mutating func nodesChanged(to nodes: [NodeID]) { environment.nodes = nodes }
 
-    /// Lets the windows allow for slow disks and links. Call it about once a second.
+    /// Lets the limits on unanswered requests (`RequestWindow`) grow with slow disks and links.
+    /// Call it about once a second.
     ///
-    /// - Parameter quorumDelay: the measured delays of the fastest majority of some voters.
+    /// - Parameter quorumDelay: returns the measured delays of the fastest majority of the given
+    ///   voters.
     public mutating func followDelays(_ quorumDelay: ([NodeID]) -> RaftDelays.Delay) {
         for group in deadlines.keys { routes.update(group) { $0.expect(quorumDelay($0.voters)) } }
     }
@@ -182,6 +188,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     ) {
         lastRequest += 1
         let request = RequestID(lastRequest)
+        // The outer nil means that the group has no route, and the inner that the request is
+        // queued.
         let refusal: RequestResult?? = withRoute(of: group, at: now) { route, environment, out in
             if isPlanted(.requestPassesParent), let successors = route.successors {
                 return .ended(successors: successors)
@@ -195,6 +203,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             route.sendQueued(environment, at: now, into: &out)
             return nil
         }
+        // A group without a route counts as one that has ended and has no known successors.
         guard let result = refusal ?? .ended(successors: []) else { return }
         if case .ended(let successors) = result, let partition = waiting.partition,
             let next = successors.first(where: { $0.partitions.contains(partition) })?.group
@@ -203,11 +212,13 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             return enqueue(waiting, for: next, at: now)
         }
         // An earlier attempt may have succeeded.
-        let isInDoubt = waiting.mayHaveHappened && result == .overloaded
+        let isUncertain = waiting.mayHaveHappened && result == .overloaded
         let submitted = SubmittedRequest(group: group, kind: waiting.kind, payload: waiting.payload)
-        directives.append(.finished(waiting.purpose, isInDoubt ? .unknown : result, of: submitted))
+        directives.append(
+            .finished(waiting.purpose, isUncertain ? .unknown : result, of: submitted))
     }
 
+    /// Passes the waiting requests of a group that has ended on to its successors.
     private mutating func handOver(_ group: ReplicaGroupID, at now: Instant) {
         guard let successors = routes[group]?.successors else { return }
         for successor in successors where routes[successor.group] == nil {
@@ -290,7 +301,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         }
     }
 
-    /// Changes a route in place, because a copy would copy all its requests.
+    /// Changes a route in place, because a copy would copy all its requests. Then updates the
+    /// route's entry in `deadlines`, and hands its requests over to the successors if that is due.
+    /// Returns nil if the group has no route.
     @discardableResult
     private mutating func withRoute<Result>(
         of group: ReplicaGroupID, at now: Instant,
@@ -300,16 +313,16 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         let environment = environment
         var directives: [Directive] = []
         swap(&directives, &self.directives)
-        var (isDue, deadline, listed) = (false, Instant?.none, Instant?.none)
+        var (isDue, deadline, oldDeadline) = (false, Instant?.none, Instant?.none)
         let result = routes.update(group) { route in
             defer {
                 (isDue, deadline) = (route.isDueForHandOver, route.nextDeadline())
-                listed = exchange(&route.listedDeadline, with: deadline)
+                oldDeadline = exchange(&route.listedDeadline, with: deadline)
             }
             return body(&route, environment, &directives)
         }
         swap(&directives, &self.directives)
-        if deadline != listed { deadlines[group] = deadline }
+        if deadline != oldDeadline { deadlines[group] = deadline }
         if isDue { handOver(group, at: now) }
         return result
     }

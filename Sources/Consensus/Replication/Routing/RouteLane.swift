@@ -4,7 +4,7 @@ import Settings
 
 /// The three queues (lanes) of the requests to one group. They are sent in this order.
 enum LaneKind: Int, CaseIterable, Sendable {
-    /// The node's own requests. Their callers limit their number, so they have no window.
+    /// The node's own requests. Their callers limit their number, so they need no `RequestWindow`.
     case own
     case queries
     case commands
@@ -18,7 +18,8 @@ enum LaneKind: Int, CaseIterable, Sendable {
     }
 }
 
-/// The requests of one lane to one group, and the window through which they leave.
+/// The requests of one lane to one group, and the window that limits how many of them are sent and
+/// not answered yet.
 struct RouteLane<Purpose: Sendable>: Sendable {
     private let kind: LaneKind
     var waiting = WaitingRequests<Purpose>()
@@ -26,9 +27,10 @@ struct RouteLane<Purpose: Sendable>: Sendable {
 
     init(_ kind: LaneKind, timeout: Duration) {
         self.kind = kind
-        // A command is overtaken when a later one is answered first. The log takes commands in
-        // order, so such a command waits for another group or node, and no longer loads the leader.
-        // An overtaken query still waits for the leader's disk, so it keeps its place.
+        // A request is overtaken when a later one is answered first. The log takes commands in
+        // order, so an overtaken command only waits for another group or node. It no longer loads
+        // the leader, and frees its place in the window at once. An overtaken query still waits for
+        // the leader's disk, so it keeps its place until the time-out.
         window =
             switch kind {
             case .own: nil
@@ -37,13 +39,19 @@ struct RouteLane<Purpose: Sendable>: Sendable {
             }
     }
 
-    /// A request takes a round trip to the leader, and one from there to its quorum. A command also
-    /// waits for the running sync, and then for its own.
+    /// Tells the window how long an answer takes without any queue. A request takes a round trip to
+    /// the leader, and one from there to its quorum. A command also waits for the running sync, and
+    /// then for its own.
     mutating func expect(_ quorum: RaftDelays.Delay) {
         window?.expect(quorum.roundTrip * 2 + (kind == .commands ? quorum.sync * 2 : .zero))
     }
 
-    /// Marks the first queued request as sent and returns it; nil if there is none, or no room.
+    /// Marks the first queued request as sent and returns it; nil if there is none, or if the
+    /// window is full.
+    ///
+    /// - Parameter stream: numbers the series of requests that the leader must take in order.
+    /// - Parameter routesCount: an estimate of how many routes, from any node to any group, load
+    ///   the leader's node. Each gets a share of a fixed allowance.
     @inline(__always) mutating func sendNext(
         to group: ReplicaGroupID, in stream: UInt64, among routesCount: Int, at now: Instant
     ) -> RoutedRequest? {
@@ -51,8 +59,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
             var sent = waiting.sendNextQueued(to: group, in: stream)
         else { return nil }
         window?.take(for: sent.request, bytes: sent.payload.count, at: now)
-        // The request that fills the window must not be deferred, or the queued requests would wait
-        // for the deferral too. It takes the earlier deferred ones along.
+        // A deferrable request may be held back briefly, to share a batch. The request that fills
+        // the window must not be, or the queued requests would wait that long too. Sending it at
+        // once also sends the earlier ones that are held back.
         if sent.isDeferrable, window?.hasRoom(among: routesCount) == false {
             sent.isDeferrable = false
         }
@@ -67,9 +76,10 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         return first.request
     }
 
-    /// When the first queued request is refused as `overloaded`: after half of its caller's
-    /// time-out, or earlier if its answer would come too late. Time without a leader is no sign of
-    /// overload, so it does not count.
+    /// When the first queued request is refused as `overloaded`. That is after half of its caller's
+    /// time-out, or earlier if its answer would come too late. An answer is expected to take a
+    /// quarter longer than the recent ones. But each request may wait for at least a twentieth of
+    /// the time-out. Time without a leader is no sign of overload, so it does not count.
     private func refusalTime(leaderSince: Instant) -> Instant? {
         guard let first = waiting.nextQueued, let delay = window?.delayNanoseconds else {
             return nil

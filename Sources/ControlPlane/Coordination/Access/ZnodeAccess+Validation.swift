@@ -24,12 +24,14 @@ extension ZnodeAccess {
         return ZnodeAccess(kept)
     }
 
+    /// The entries to store for one requested entry. Throws if its scheme or id is invalid.
     private static func fixed(
         _ entry: AccessEntry, by identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> [AccessEntry] {
         let identity = entry.identity
         switch identity.scheme {
         case AccessScheme.world where identity.id == AccessIdentity.anyone.id: return [entry]
+        // This is the scheme `auth`, which stands for all identities of the requester.
         case AccessScheme.session:
             // An address is no proof of identity, so `auth` does not include it.
             let authenticated = identities.filter {
@@ -41,6 +43,7 @@ extension ZnodeAccess {
             return [entry]
         case AccessScheme.address where AddressBlock(identity.id) != nil: return [entry]
         case AccessScheme.sasl where !identity.id.isEmpty: return [entry]
+        // This scheme identifies the cluster's own programs. Only they may name it in an ACL.
         case AccessScheme.cluster
         where identities.contains { $0.scheme == AccessScheme.cluster }:
             return [entry]

@@ -6,7 +6,7 @@ public import ZooKeeperWire
 /// Its encoding is the protocol's own operation code and record, except for a multi, which is
 /// stored as a counted list.
 public enum CoordinationOperation: Hashable, Sendable {
-    /// A single operation. A check outside of a multi is refused.
+    /// A single operation. ZooKeeper's `check` of a version is refused outside of a multi.
     case one(MultiOperation)
     case setACL(SetACLRequest)
     case multi([MultiOperation])
@@ -50,6 +50,7 @@ extension CoordinationOperation {
         of access: [AccessEntry], for identities: [AccessIdentity]
     ) -> Int {
         access.reduce(0) { bytes, entry in
+            // An entry of the scheme `auth` is replaced by all of the client's identities.
             guard entry.identity.scheme == AccessScheme.session else {
                 return bytes + entry.identity.storedBytes
             }

@@ -2,6 +2,12 @@ internal import Base
 import Settings
 internal import ZooKeeperWire
 
+// Opens, moves and ends ZooKeeper sessions. A session's `owner` is its client's connection, and its
+// `attachment` is the zxid at which it got that connection.
+//
+// One log entry deletes only a limited number of ephemeral znodes, and `budget` is what is left of
+// that number. An ended session is `closing` until its last znode is deleted. A `slot` is a znode's
+// index in `tree`.
 extension CoordinationMachine {
     mutating func open(
         _ requestedID: CoordinationSessionID, timeoutMilliseconds: Int32, owner: CoordinationOwner,
@@ -31,6 +37,7 @@ extension CoordinationMachine {
             into: &effects)
     }
 
+    /// Moves a session to the connection with which its client has reconnected.
     mutating func attach(
         _ id: CoordinationSessionID, timeoutMilliseconds: Int32, owner: CoordinationOwner,
         into effects: inout [CoordinationEffect]
@@ -74,6 +81,7 @@ extension CoordinationMachine {
         var budget = CoordinationBounds.ephemeralsDeletedPerEntryMaximum
         var count = 0
         for entry in expiring.prefix(CoordinationBounds.sessionsExpiredPerEntryMaximum) {
+            // A session stays if its client has reconnected since the leader decided to expire it.
             guard let state = sessions[entry.session], state.closing == nil,
                 state.attachment == entry.attachment
             else { continue }
@@ -111,6 +119,7 @@ extension CoordinationMachine {
         guard let state = sessions[id] else { return true }
         let owner = state.owner
         var slots = state.ephemerals.slots
+        // Descending, because `deleteRemaining` takes them from the end.
         slots.sort { tree[$1].path < tree[$0].path }
         if isPlanted(.ephemeralsOutliveTheirSession) { slots = [] }
         sessions.update(id) { state in
@@ -118,6 +127,7 @@ extension CoordinationMachine {
             state.closing = SessionState.Closing(remaining: slots, requester: requester)
         }
         var isDone = false
+        // As in `continueClosing`, znodes that fit into one log entry are deleted together.
         let fitsLater = slots.count <= CoordinationBounds.ephemeralsDeletedPerEntryMaximum
         if slots.count <= budget || !fitsLater {
             isDone = deleteRemaining(of: id, budget: &budget, into: &effects)
@@ -142,7 +152,7 @@ extension CoordinationMachine {
         return sessions[id]?.closing?.remaining.isEmpty ?? true
     }
 
-    /// A unique session id, derived from the zxid of this command.
+    /// A unique session id: the byte 1, followed by the lower 56 bits of this command's zxid.
     private var derivedSessionID: CoordinationSessionID {
         CoordinationSessionID(zxid.rawValue & 0x00FF_FFFF_FFFF_FFFF | 0x0100_0000_0000_0000)
     }

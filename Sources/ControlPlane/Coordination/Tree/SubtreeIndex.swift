@@ -1,7 +1,7 @@
 internal import ZooKeeperWire
 
-/// The size and the quota of the subtree at each slot. Both follow from the znodes, so snapshots
-/// omit them. A change costs one step for each ancestor.
+/// The size and the quota of the subtree at each znode. Both follow from the znodes, so snapshots
+/// omit them. A change costs one step for each ancestor. A `slot` is a znode's index in the tree.
 struct SubtreeIndex: Sendable {
     private struct Entry: Sendable {
         var size = SubtreeSize(count: 0, bytes: 0)
@@ -9,7 +9,8 @@ struct SubtreeIndex: Sendable {
     }
 
     private var entries: [Entry] = []
-    /// All quotas, whether or not their znodes exist; only for lookups.
+    /// All quotas, whether or not their znodes exist. It is never iterated, so its order does not
+    /// matter.
     private var quotasByPath: [ZnodePath: SubtreeQuota] = [:]
     private var quotasBySlot: [UInt32: SubtreeQuota] = [:]
 

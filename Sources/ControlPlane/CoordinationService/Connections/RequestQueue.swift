@@ -7,6 +7,7 @@ import ZooKeeperWire
 /// if it directly follows them, so that it overtakes no read.
 struct RequestQueue: Sendable {
     private var requests: [PendingRequest?] = []
+    /// The position of the oldest request. Answered ones before it are removed in bulk.
     private var head = 0
     /// The number of proposed requests at the front.
     private(set) var proposedCount = 0
@@ -34,7 +35,8 @@ struct RequestQueue: Sendable {
         requests.append(request)
     }
 
-    /// Marks the request `next` as proposed.
+    /// Marks the request `next` as proposed, with this sequence number of the connection. `write`
+    /// is kept so that it can be proposed again to the next leader.
     mutating func nextIsProposed(as sequence: Int32, _ write: CoordinationOperation? = nil) {
         requests[head + proposedCount]?.work = .proposed(sequence: sequence, write)
         proposedCount += 1

@@ -3,14 +3,16 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Events of client sockets.
+// Events of the sockets of ZooKeeper clients. A `slot` is a connection's index in `table`. A
+// connection's backlog is its unsent output.
 extension CoordinationServiceInstance {
     /// A client has connected.
     ///
     /// - Parameters:
     ///   - address: `127.0.0.1:36880`, or `[::1]:36880`.
     ///   - identities: identities besides the address. The cluster's own clients, which have no
-    ///     socket, pass `rookery`. The limits for each host do not apply to them.
+    ///     socket, pass an identity of the scheme `rookery`. The limits for each host do not apply
+    ///     to them.
     public mutating func connected(
         _ id: ConnectionID, address: Bytes, identities: [AccessIdentity] = [], at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -106,6 +108,7 @@ extension CoordinationServiceInstance {
             switch input {
             case .request(let frame): accept(frame, slot, machine, into: &directives)
             case .handshake(let request): beginHandshake(request, slot, machine, into: &directives)
+            // A four-letter word, such as `ruok`.
             case .word(let word):
                 table[slot].stage = .answeringWord
                 directives.append(.word(id, word))

@@ -3,10 +3,13 @@ import Base
 import Settings
 import ZooKeeperWire
 
-// Renews the leases of sessions, and holds output back while a lease is too old.
+// Renews the leases of sessions, and holds output back while a lease is too old. A lease
+// (`SessionLease`) is the time in which this node knows that a session cannot have expired. A reply
+// late in the lease could let a client go on trusting its locks after the session has expired.
 //
-// A touch tells the leader that a session's client was active. A read barrier that follows the
-// touch confirms that the leader has received it, and renews the `SessionLease`.
+// A touch tells the leader that a session's client was active. A read barrier, which asks the
+// leader for its commit index, follows the touch. Its answer confirms that the leader has received
+// the touch, and renews the lease. A `slot` is a connection's index in `table`.
 extension CoordinationServiceInstance {
     /// Records that the client was active. If its lease is too old for a reply, the touch is sent
     /// at the end of this iteration of the event loop, and not with the next periodic report.
@@ -25,7 +28,7 @@ extension CoordinationServiceInstance {
     }
 
     /// Sends touches for the active connections among `slots`, and for the sessions in `closed`. On
-    /// the leader itself, it updates the tracker directly.
+    /// the leader itself, it updates `tracker`, which has each session's last activity.
     private mutating func touch(
         _ slots: some Sequence<Int>, and closed: [CoordinationSessionID] = [],
         into directives: inout [CoordinationServiceDirective]
@@ -65,13 +68,17 @@ extension CoordinationServiceInstance {
 
     // MARK: The end of an iteration of the event loop
 
+    /// Whether the read barrier that follows the oldest unconfirmed touches is passed, which shows
+    /// that the leader has received them.
     var hasConfirmedTouches: Bool {
         touchRounds.first?.barrier.map { $0 <= barriers.passed } ?? false
     }
 
-    /// Renews the leases whose barriers are passed. It runs only in `endTurn`, because a barrier
-    /// that a later leader has answered confirms no touch, and `leaderChanged` is called only after
-    /// the `applied` that passes such a barrier.
+    /// Renews the leases whose barriers are passed.
+    ///
+    /// A barrier that a later leader has answered confirms no touch. But `applied` passes such a
+    /// barrier before `leaderChanged` discards the touches. So this runs only in `endTurn`, after
+    /// both.
     mutating func extendLeases(into directives: inout [CoordinationServiceDirective]) {
         while hasConfirmedTouches {
             let round: TouchRound = touchRounds.removeFirst()
@@ -99,6 +106,7 @@ extension CoordinationServiceInstance {
         let isActive: Bool =
             table[slot].isTouched || lease.awaitsConfirmation || lease.heldSince != nil
         guard isActive, !lease.covers(now.monotonic) else {
+            // The held output may go now. The queued requests go on in the next iteration.
             if lease.heldSince != nil, !table[slot].queue.isEmpty { awaitTurn(slot) }
             (lease.heldSince, lease.sentAt) = (nil, now.monotonic)
             return false
@@ -127,7 +135,8 @@ extension CoordinationServiceInstance {
 
     // MARK: Giving up
 
-    /// Closes the connections whose leases could not be renewed. Call this every quarter of a tick.
+    /// Closes the connections whose leases could not be renewed. Call this every quarter of
+    /// ZooKeeper's tick (`settings.tick`).
     mutating func closeLostLeases(into directives: inout [CoordinationServiceDirective]) {
         for slot in table.indices
         where table[slot].lease?.isLost(at: now.monotonic, margin: settings.tick / 2) == true {

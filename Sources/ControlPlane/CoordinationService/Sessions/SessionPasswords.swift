@@ -3,15 +3,17 @@ import Credentials
 import Base
 import ZooKeeperWire
 
-/// Derives the password of each session from the cluster's secret. All nodes derive the same
-/// passwords, so none are stored.
+/// Derives the password of each ZooKeeper session from the cluster's secret. All nodes derive the
+/// same passwords, so none are stored.
 struct SessionPasswords: Sendable {
+    /// Signs with the cluster's secret.
     private let code: HMAC
 
     init(secret: Bytes) { code = HMAC(key: secret) }
 
-    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. An id derived from
-    /// the zxid would be issued again after a restore, and its old client would know the password.
+    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. (The ids of local,
+    /// read-only sessions begin with 2.) An id derived from the zxid would be issued again after a
+    /// restore, and its old client would know the password.
     func newSession(for owner: CoordinationOwner, at time: WallTime) -> CoordinationSessionID {
         var writer: ByteWriter = ByteWriter(reserving: 40)
         writer.writeRaw(Bytes("new id  "))
@@ -34,7 +36,8 @@ struct SessionPasswords: Sendable {
         ConstantTime.equal(bytes, password(of: session))
     }
 
-    /// The credentials of scheme `rookery` for the cluster's own clients, as hexadecimal digits.
+    /// The credentials of scheme `rookery` with which a client proves that it has the cluster's
+    /// secret, as hexadecimal digits.
     func clusterProof(for challenge: Bytes) -> Bytes {
         var writer = ByteWriter(reserving: 64)
         writer.writeRaw(Bytes("cluster proof "))

@@ -5,10 +5,11 @@ import ZooKeeperWire
 /// Tracks on the leader when each session was last active, and finds those that have been silent
 /// for too long.
 ///
-/// Deadlines are rounded up to the next tick, with one bucket of sessions per tick. A touch, which
-/// reports a client's activity, changes only the session's own deadline. When a bucket's tick has
-/// come, sessions with a later deadline move to the bucket of that deadline. `pause` stops the
-/// tracker's clock for the time in which the node did not run.
+/// Time is divided into ticks of equal length. Deadlines are rounded up to the next tick, with one
+/// bucket of sessions per tick. A touch, which reports a client's activity, changes only the
+/// session's own deadline. When a bucket's tick has come, sessions with a later deadline move to
+/// the bucket of that deadline. `pause` stops the tracker's clock for the time in which the node
+/// did not run.
 struct SessionTracker: Sendable {
     private struct Key: RawRepresentable, Sendable {
         let rawValue: UInt64
@@ -21,6 +22,7 @@ struct SessionTracker: Sendable {
         /// The first tick at which the session is overdue.
         var deadline: Int64
         var timeoutMilliseconds: Int32
+        /// The zxid at which the session got its present connection.
         var attachment: Zxid
         /// The end of the timeout, in nanoseconds of the tracker's clock, for a session that has
         /// been silent since this node became the leader. It is not rounded to a tick, since each
@@ -37,7 +39,7 @@ struct SessionTracker: Sendable {
 
     init(tick: Duration) { tickNanoseconds = tick.nanoseconds }
 
-    /// A session was opened or attached. Its whole timeout begins.
+    /// A session was opened, or has moved to another connection. Its whole timeout begins.
     mutating func track(_ session: CoordinationSession, at now: Instant) {
         guard !session.isClosing else { return }
         let deadline = Self.deadline(
@@ -59,7 +61,8 @@ struct SessionTracker: Sendable {
         _ = tracked.update(Key(session.id)) { $0.silentUntil = end }
     }
 
-    /// Returns the sessions that have been silent since they were taken over.
+    /// Returns the sessions that have been silent since `takeOver`. A leader that transfers the
+    /// leadership sends them to the next one, so that their timeouts do not restart.
     func silent(at now: Instant) -> [SilentSessions.Session] {
         let all = tracked.sortedKeys().compactMap { key -> SilentSessions.Session? in
             guard let session = tracked[key], let end = session.silentUntil else { return nil }
@@ -94,6 +97,7 @@ struct SessionTracker: Sendable {
         }
     }
 
+    /// The tracker's clock in nanoseconds, without the pauses.
     private func running(_ now: Instant) -> Int64 { now.nanoseconds - paused.nanoseconds }
 
     /// The session's client was active on this or another node.
@@ -138,8 +142,8 @@ struct SessionTracker: Sendable {
         return overdue
     }
 
-    /// Returns those of `ids` that are still overdue. A touch may have arrived while the leader
-    /// proved that it still leads.
+    /// Returns those of `ids` that are still overdue. Before it expires sessions, the leader
+    /// confirms that it still leads, and a touch may have arrived meanwhile.
     func stillOverdue(_ ids: [CoordinationSessionID], at now: Instant) -> [ExpiringSession] {
         let current = tick(at: now)
         return ids.compactMap { id in

@@ -1,7 +1,8 @@
 import Base
 
-/// Reports of active sessions (touches) that were sent to the leader together. When a read barrier
-/// that was requested after them is passed, the leader has received them.
+/// Reports of active sessions (touches) that were sent to the leader together. The leader does not
+/// answer touches. So the node then asks it for its commit index (a read barrier). Once the node
+/// has applied the log up to that index, it knows that the leader has received the touches.
 struct TouchRound: Sendable {
     let sentAt: Instant
     let connections: [ConnectionID]

@@ -24,7 +24,7 @@ public struct ReadRequest: Hashable, Sendable, ByteCodable {
 
 /// Authenticates an identity for the rest of the connection.
 public struct AuthenticationRequest: Hashable, Sendable, ByteCodable {
-    /// Always 0; other values are kept and ignored.
+    /// Clients send 0. Any other value is decoded too, but has no meaning.
     public var type: Int32
     public var scheme: Bytes
     /// For example `user:password`. Null is read as empty.
@@ -103,7 +103,7 @@ public struct WatchSelectionRequest: Hashable, Sendable, ByteCodable {
 
 /// The watches of a client that has reconnected, and the last change that it saw.
 public struct SetWatchesRequest: Hashable, Sendable {
-    /// Later changes are reported at once.
+    /// The last change that the client has seen. Later changes are reported at once.
     public var relativeZxid: Zxid
     public var data: [ZnodePath]
     /// Watches on znodes that did not exist.

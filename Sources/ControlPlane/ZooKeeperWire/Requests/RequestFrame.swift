@@ -1,6 +1,7 @@
 public import Base
 
-/// A request with its number.
+/// A ZooKeeper request with its number, the xid. A frame has the xid, the operation code, and the
+/// request's fields, which ZooKeeper calls its record.
 public struct RequestFrame: Hashable, Sendable {
     public var xid: Xid
     public var request: ZooKeeperRequest
@@ -25,6 +26,7 @@ public struct RequestFrame: Hashable, Sendable {
         }
         let xid = Xid(Int32(truncatingIfNeeded: header >> 32))
         let type = Int32(truncatingIfNeeded: header)
+        // `check` is valid only inside a multi.
         guard let operation = OperationCode(rawValue: type), operation != .check else {
             throw .unknownOperation(xid, type: type)
         }

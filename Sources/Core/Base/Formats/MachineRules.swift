@@ -1,9 +1,11 @@
-/// The input of `apply` besides the command: the version of its behaviour, and the limits.
+/// What a state machine needs to apply a command, besides the command itself: the version of its
+/// behaviour, and the limits.
 ///
 /// Replicas would diverge if each took these from its own release or configuration file. Only a log
 /// entry changes them, so all replicas of a group switch at the same index.
 public struct MachineRules: Hashable, Sendable {
-    /// One less than the number of the format that has introduced these rules.
+    /// The version of the state machines' behaviour. It is one less than the number of the cluster
+    /// format that has introduced it.
     public var version: UInt32
     /// The revision of the cluster's settings from which the limits come. 0 if they come from a
     /// configuration file.
@@ -28,7 +30,8 @@ public struct MachineRules: Hashable, Sendable {
         self.limits = limits
     }
 
-    /// The newest version that every program which reads `format` knows.
+    /// The newest version that every program which reads `format` knows. Formats 1 and 2 both have
+    /// version 1.
     public static func newestVersion(in format: ClusterFormat) -> UInt32 {
         UInt32(min(max(format.rawValue, 2), ClusterFormat.newest.rawValue)) - 1
     }

@@ -14,7 +14,7 @@ public struct AttachmentID: Identifier, ByteCodable {
         guard self.text == text else { return nil }
     }
 
-    /// The first id from `number` on that lies in the same partition as the owner's other
+    /// The lowest id, not below `number`, that lies in the same partition as the owner's other
     /// attachments. So one group stores them all, and can enforce the owner's quota.
     public init(from number: UInt64, for owner: UserID) {
         let partition = PartitionID.of(chat: ChatID(owner.rawValue))
@@ -72,7 +72,8 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     }
 }
 
-/// The name of a part's file, which is also that of its object in the folder of its partition.
+/// The name of a part's file. In the S3 bucket, the part's object has the same name, after the
+/// number of its partition and a slash.
 ///
 ///     attachment-<group>-<flush>-<id>-<offset>-<bytes>-<hash>
 extension AttachmentPart {

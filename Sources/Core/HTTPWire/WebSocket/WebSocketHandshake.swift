@@ -17,6 +17,7 @@ public enum WebSocketHandshake {
     }
 
     /// The proof that the server has read `key`; nil if `key` is not the base64 text of 16 bytes.
+    /// The appended constant is from RFC 6455 §1.3.
     public static func acceptKey(for key: String) -> String? {
         guard Base64.decode(key)?.count == 16 else { return nil }
         return Base64.text(of: SHA1.digest(of: Bytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")))
@@ -38,8 +39,8 @@ public enum WebSocketHandshake {
     /// The same for the method and the fields of an HTTP/1.1 request.
     ///
     /// - Parameters:
-    ///   - subprotocols: the supported subprotocols. The first one that the client offers is
-    /// selected.
+    ///   - subprotocols: the supported subprotocols. Of these, the one that comes first in the
+    ///     client's offer is selected.
     ///   - values: returns the values of all fields with a name, in order.
     public static func answer(
         method: String, subprotocols: [String], values: (String) -> [String]
@@ -53,11 +54,11 @@ public enum WebSocketHandshake {
             return refusal(426, "only WebSocket connections are accepted", ("Upgrade", "websocket"))
         }
         guard values("Sec-WebSocket-Version") == ["13"] else {
-            return refusal(426, "WebSocket version", ("Sec-WebSocket-Version", "13"))
+            return refusal(426, "the WebSocket version must be 13", ("Sec-WebSocket-Version", "13"))
         }
         let keys = values("Sec-WebSocket-Key")
         guard keys.count == 1, let accept = keys.first.flatMap(acceptKey(for:)) else {
-            return .refused(status: 400, what: "Sec-WebSocket-Key", fields: [])
+            return .refused(status: 400, what: "missing or invalid Sec-WebSocket-Key", fields: [])
         }
         let offered = words(in: values("Sec-WebSocket-Protocol"))
         let subprotocol = offered.first { subprotocols.contains($0) }
@@ -128,6 +129,7 @@ public enum WebSocketHandshake {
         }
     }
 
+    /// Whether `left` equals `right`, ignoring case. `right` must be in lower case.
     private static func isEqual(_ left: String, _ right: String) -> Bool {
         left.lowercased() == right
     }

@@ -3,9 +3,10 @@ import Glibc
 
 /// A node's data directory or the folder of a backup, whose files are known by their names alone.
 ///
-/// One directory of ext4 takes only about five million attachment parts. So from format 6 on, a new
-/// part goes into `attachments/<its flush modulo 64>`. The parts of one flush then need only one
-/// more sync. No file is ever moved, so a crash cannot interrupt a migration.
+/// One directory of ext4 takes only about five million attachment parts. So from format 6 on, new
+/// parts go into 64 subdirectories of `attachments`. The number of a part's flush, modulo 64, picks
+/// the subdirectory, so a flush must sync only one more directory. Existing files are never moved
+/// there, so there is no migration that a crash could interrupt.
 ///
 /// A part at the top level takes precedence. Earlier releases have left their parts there, and an
 /// operator puts the replacement of a damaged one there.
@@ -77,7 +78,8 @@ public struct DataFolder: Sendable {
         return (0..<Self.subfoldersCount).map(subfolder(ofFlush:)).filter(\.exists) + [parent]
     }
 
-    /// Nil unless the name is that of a part, finished or not.
+    /// Nil unless the name is that of an attachment part, which may still be being written. Such a
+    /// name begins with "attachment-GROUP-FLUSH-".
     private func subfolder(of name: String) -> Folder? {
         guard name.hasPrefix(AttachmentPart.namePrefix) else { return nil }
         let words = name.utf8.split(separator: UInt8(ascii: "-"), maxSplits: 3)

@@ -7,7 +7,12 @@ public struct CurlFailure: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The calls of the system's libcurl. It is loaded at run time, so programs that send no request
-/// with it run without it. Load it before threads use it.
+/// with it run without it. `init` sets up libcurl's global state, so call `init` before starting
+/// the threads that use it.
+///
+/// Each function is a property here, and `init` shows its name in C. A transfer is libcurl's "easy"
+/// handle. A pool is its "multi" handle, which runs many transfers at once. Authorities are
+/// certificate authorities.
 public struct Curl: Sendable {
     typealias Handle = UnsafeMutableRawPointer
 
@@ -69,7 +74,7 @@ public struct Curl: Sendable {
         case connectionsMaximum = 13
     }
 
-    /// Source: CURLINFO in curl/curl.h.
+    /// What `curl_easy_getinfo` can tell about a transfer. Source: CURLINFO in curl/curl.h.
     enum Fact: Int32 {
         case authoritiesFile = 0x10_003D
         case status = 0x20_0002
@@ -149,7 +154,8 @@ public struct Curl: Sendable {
         setOption = try find("curl_easy_setopt")
         setPoolOption = try find("curl_multi_setopt")
         getFact = try find("curl_easy_getinfo")
-        // OpenSSL must start first, or libcurl starts it with a cleanup at the end of the process.
+        // Start OpenSSL first. If libcurl started it, OpenSSL would clean up when the process
+        // exits, while other threads may still be using it.
         do throws(TLSFailure) {
             openSSL = try OpenSSL()
         } catch {
@@ -168,8 +174,8 @@ public struct Curl: Sendable {
             .contains { $0.map { String(cString: $0) } == "smtps" }
     }
 
-    /// Whether libcurl can abandon a DNS lookup. Otherwise a transfer that is ended waits for its
-    /// lookup, and blocks all other transfers of its pool meanwhile.
+    /// Whether libcurl can abandon a DNS lookup, as it can from 7.87 on. Otherwise a transfer that
+    /// is ended waits for its lookup, and blocks all other transfers of its pool meanwhile.
     var canAbandonLookups: Bool { version >= 0x07_57_00 }
 
     func requireSMTP() throws(CurlFailure) {

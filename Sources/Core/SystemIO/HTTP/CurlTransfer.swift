@@ -8,11 +8,12 @@ final class CurlTransfer {
 
     private static let retryField = "retry-after"
     private static let headerBytesMaximum = 64 << 10
-    /// The limit for the body in which a store explains a status other than 2xx.
+    /// The limit for the body in which an object store explains a status other than 2xx.
     private static let refusalBytesMaximum = 64 << 10
     /// Source: CURL_READFUNC_ABORT in curl/curl.h.
     private static let abortUpload = 0x1000_0000
-    /// Apple asks senders to keep their connections for hours.
+    /// How long an idle connection may be reused. Apple's push service asks senders to keep their
+    /// connections for hours.
     private static let idleSecondsMaximum = 3_600
     /// The system ends a connection whose bytes stay unacknowledged for so long. Otherwise HTTP/2
     /// would put new requests on a dead connection for a quarter of an hour.
@@ -21,16 +22,20 @@ final class CurlTransfer {
     let id: HTTPTransfer.ID
     let handle: Curl.Handle
     private(set) var deadline: Instant
-    /// The host and the port; nil for `http`, and if the transfer demands HTTP/1.1.
+    /// The host and the port, under which the transfer counts towards the limit of HTTP/2 streams.
+    /// Nil for `http`, and if the transfer demands HTTP/1.1.
     let tlsAuthority: String?
     /// Whether the transfer has been added to libcurl's pool.
     var isAdmitted = false
     private let curl: Curl
     private let limit: HTTPTransfers.TimeLimit
     private let bodyBytesMaximum: Int
+    /// True for a request to an object store, where a successful answer is useless if its body is
+    /// cut off. Only such requests have an `HTTPTransfer.method`.
     private let needsWholeBody: Bool
     /// Nil if the transfer goes directly to its host.
     private let proxy: HTTPProxy?
+    /// The lists of header lines that libcurl refers to. They are freed with the transfer.
     private var lists: [Curl.Handle] = []
     private var upload: UploadedBody?
     private var destination: TransferredFile?
@@ -95,7 +100,8 @@ final class CurlTransfer {
         return .success(answer)
     }
 
-    /// Gives up. The connection closes if no other transfer uses it, since it may be dead.
+    /// Ends a transfer whose deadline has passed. Its connection may be dead, so it closes if no
+    /// other transfer uses it.
     func expire() -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
         let code = curl.set(.forbidReuse, of: handle, to: 1)
         invariant(code == 0, "libcurl refuses an option that it has always had: \(code)")
@@ -163,7 +169,8 @@ final class CurlTransfer {
         }
         guard curl.hasHTTP2 else { throw .init(reason: "libcurl lacks HTTP/2") }
         try set(.httpVersion, transfer.usesTLS ? http2IfOffered : http2AtOnce)
-        // libcurl 7.88 fails each further request on a connection with prior knowledge.
+        // Without TLS, HTTP/2 begins without negotiation ("prior knowledge"). libcurl 7.88 fails
+        // every request but the first on such a connection, so it is not reused.
         if !transfer.usesTLS, curl.version >> 8 == 0x07_58 {
             try set(.freshConnection, 1)
             try set(.forbidReuse, 1)
@@ -197,7 +204,8 @@ final class CurlTransfer {
         try set(.socketContext, Int(EventPoll.milliseconds(of: unacknowledged)))
     }
 
-    /// The empty texts keep libcurl from reading `https_proxy` and `no_proxy`.
+    /// Setting an empty proxy, or an empty list of direct hosts, keeps libcurl from reading the
+    /// environment variables `https_proxy` and `no_proxy`.
     private func setProxy() throws(HTTPTransfer.Failure) {
         try set(.proxy, proxy?.url ?? "")
         guard let proxy else { return }
@@ -208,9 +216,11 @@ final class CurlTransfer {
         try set(.proxyHeaders, lines: proxy.headers)
     }
 
+    /// Sets the file of trusted certificate authorities; nil keeps libcurl's default.
     private func setAuthorities(_ file: String?) throws(HTTPTransfer.Failure) {
         if let file { try set(.authoritiesFile, file) }
-        // With a folder beside the file, libcurl parses the file anew for each connection.
+        // If libcurl has both a file and a folder of authorities, it parses the file anew for each
+        // connection. So turn the folder off.
         if file != nil || curl.fact(.authoritiesFile, of: handle) != 0 {
             try set(.authoritiesFolder, 0)
         }

@@ -4,7 +4,7 @@ public import Base
 public struct MailServer: Sendable {
     /// Why the server has not accepted a mail.
     public struct Failure: Error, Hashable, Sendable {
-        /// Printable ASCII, without the password, the recipient and the mail's secret.
+        /// Printable ASCII, without the password, the recipient and the `secret` given to `send`.
         public let reason: String
         /// The server's status was 5xx, so a retry would fail too.
         public var isFinal = false
@@ -56,14 +56,17 @@ public struct MailServer: Sendable {
         return isName && domain.contains(".") ? "\(url)/\(domain)" : url
     }
 
-    /// Blocks this thread, since libcurl waits for some replies of SMTP even in a pool.
+    /// Sends one mail. This blocks the thread, since libcurl waits for some replies of SMTP even in
+    /// its non-blocking interface.
     ///
     /// - Parameters:
     ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.
     ///   - secret: a part of `text` that a failure must not quote. Empty for none.
     public func send(_ text: Bytes, to recipient: String, hiding secret: String) throws(Failure) {
+        // A space, a line break or an angle bracket would let an address inject text into SMTP's
+        // commands.
         guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
-            throw Failure(reason: "an address would end its command of SMTP", isFinal: true)
+            throw Failure(reason: "an address has a forbidden character", isFinal: true)
         }
         let secrets = (logIn?.secrets ?? []) + [Bytes(recipient), Bytes(secret)]
         do throws(Failure) {

@@ -1,7 +1,7 @@
 public import Base
 
-/// The TCP client of the tools: many connections on one thread, with an epoll and queues of unsent
-/// bytes. Each connection has a key that is never reused.
+/// Runs many TCP connections on one thread, for the command-line tools, with an epoll and queues of
+/// unsent bytes. Each connection has a key that is never reused.
 ///
 /// A class, because it owns file descriptors.
 public final class SocketLoop {
@@ -46,7 +46,8 @@ public final class SocketLoop {
 
     public init() throws(SystemCallFailure) { poll = try EventPoll() }
 
-    /// Lets these signals end `wait`, as long as the caller keeps them.
+    /// Lets these signals end `wait`. The caller must keep `signals` alive, because that value owns
+    /// the file descriptor.
     public func watch(_ signals: borrowing ProcessSignals) throws(SystemCallFailure) {
         try poll.add(signals, key: Self.signalKey, for: .reading)
     }

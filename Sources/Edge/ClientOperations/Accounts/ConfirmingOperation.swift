@@ -39,8 +39,10 @@ struct ConfirmingOperation: RunningOperation {
         }
         let (recovery, address) = (account.access.recovery, email ?? account.email)
         if recovery.isConfirmed(address) { return .end(result) }
-        // Status 200 means that the account existed, so nothing may change. An address that the
-        // user has entered is confirmed only if the key names it, since it may just have changed.
+        // Status 200 instead of 201 means that the account to create existed already, so nothing
+        // may change. If the call names no address, confirm only one that a server key or the
+        // operator has set (`vouched`): the user may just have entered one that the caller has
+        // never seen.
         guard result.document.status != 200, email != nil || recovery.standing == .vouched,
             recovery.unconfirmed?.text == address
         else { return unconfirmed }
@@ -48,6 +50,8 @@ struct ConfirmingOperation: RunningOperation {
         return .ask(.decide(.access(.change(account.user, change, by: .trusted))))
     }
 
+    /// Passes on a step of `operation`. If that step is a successful end, it looks up the account
+    /// instead: the one that was created, or else the caller's.
     private mutating func following(_ step: Step) -> Step {
         guard case .end(let ended) = step, ended.document.status < 300 else { return step }
         result = ended

@@ -5,7 +5,8 @@ import MembershipWire
 import MessageWire
 
 extension ConversationHead {
-    /// Converts a message group's row of a chat into the row that clients get.
+    /// Converts a message group's row for a chat in a user's chat list (`ChatHead`) into the row
+    /// that clients get (`ConversationHead`).
     ///
     /// - Parameter last: the chat's last entry; nil if the caller encodes that itself.
     init(_ head: ChatHead, last: ChatEntry?) {
@@ -27,6 +28,7 @@ extension ConversationHead {
         membersCount = UInt64(details.membersCount)
     }
 
+    /// Adds the time of the last activity, the counts of unread replies, and the preview.
     private mutating func show(_ news: RowNews) {
         (active, recount, hasMoreUnread) = (news.active, news.recount, news.hasMore)
         (repliesUnread, repliesMentions) = (UInt64(news.replies), UInt64(news.repliesMentions))
@@ -34,12 +36,14 @@ extension ConversationHead {
         preview = news.preview.map { .message(EntryFrame(listing: $0, chat: chat)) } ?? .nothing
     }
 
-    /// Adds the user's own settings, and takes out the messages that the user has cleared.
+    /// Adds the user's own settings. It takes out the messages that the user has hidden from their
+    /// own view by clearing the chat.
     mutating func apply(_ own: ChatSettings, to row: ChatHead) {
         settings = ConversationSettings(own)
         if row.hasLostAcceptance(own) { settings.requestedBy = nil }
         pins.removeAll { $0 <= own.hiddenThrough }
         if let seq = lastMessage?.seq, seq <= own.hiddenThrough { lastMessage = nil }
+        // If the last entry edits a cleared message, remove its text too.
         guard last?.kind == .edit, let edit = row.last, edit.body != nil,
             edit.message <= own.hiddenThrough
         else { return }
@@ -48,8 +52,9 @@ extension ConversationHead {
 }
 
 extension ChatHead {
-    /// Whether the user has accepted a chat request by acting in the chat, but the membership group
-    /// still lists the request as open. A leader's crash can lose that update.
+    /// Whether the user has accepted a chat request, but the membership group still has it as open.
+    /// A user accepts by writing in the chat or, in a group chat, by reading. A leader's crash can
+    /// keep the membership group from being told.
     func hasLostAcceptance(_ settings: ChatSettings) -> Bool {
         settings.request?.isDeclined == false && details?.hasAnswered == true
     }

@@ -6,8 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Deletes a chat. It answers when the chat's message group has applied the deletion, and no member
-/// lists the chat any more.
+/// Deletes a chat. It answers when the chat's message group has applied the deletion, and the chat
+/// has left the chat lists of all members.
 ///
 /// A membership group that was recovered may have lost a chat that its message group still has. A
 /// server key then deletes the chat in the message group directly. To be sure of the loss, the
@@ -30,6 +30,7 @@ struct DeleteChat: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         let chat = command.chat
         switch answer {
+        // `isNew` is false if the chat had been deleted before.
         case .membership(.settled(_, _, _, isNew: true)), .message(.changed):
             return .end(.noContent)
         case .membership(.settled), .page(.refused(.notFound)):
@@ -46,9 +47,12 @@ struct DeleteChat: Operation {
 }
 
 /// The last step of `ShowChat` if the caller owns the group chat. An owner may not delete a group
-/// that has an external id, and cannot see that id. So the answer says whether it is deletable.
+/// chat that has an external id (the app's own id of the chat), and cannot see that id. So the
+/// answer says whether it is deletable.
 struct ShowOwnGroup: RunningOperation {
+    /// The chat's row in the caller's chat list, which becomes the answer.
     var head: ConversationHead
+    /// Whether the caller is a server key that may see the external id.
     let showsExternal: Bool
 
     func start() -> Step { .ask(head.externalIDsLookup) }

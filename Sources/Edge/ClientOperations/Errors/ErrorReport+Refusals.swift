@@ -7,7 +7,11 @@ public import MessageWire
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
-    /// - Parameter limits: those in force. Only refusals of a text need them.
+    /// The error for a message group's refusal. Its epochs and commits are those of MLS, in sealed
+    /// chats.
+    ///
+    /// - Parameter limits: the cluster's present limits. Only the refusal of a long text needs
+    ///   them.
     public init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
@@ -62,12 +66,12 @@ extension ErrorReport {
             (field, version) = ("in_epoch", count)
         case .attachmentUnseen(let id):
             self = .invalidField(
-                "attachments", "\(id.text) is no complete upload that this user may attach here")
+                "attachments", "\(id.text) is not a complete upload that this user may attach here")
         case .attachmentMissing: self.init(.notFound, "attachment not found")
         // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            // One of the attachment's claims belongs to the upload itself, so one fewer is left.
+            // The upload itself uses one of the attachment's references (claims).
             let limit = ReachedLimit(
                 of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
@@ -78,6 +82,7 @@ extension ErrorReport {
         }
     }
 
+    /// The rule that an invalid field has broken, as words to put after the field's name.
     private static func messageRule(of field: String) -> String {
         switch field {
         case "client_id": "must be a UUID of version 7"
@@ -90,12 +95,12 @@ extension ErrorReport {
         case "thread":
             "must be the seq of a message that the caller can read, and neither a reply in a thread"
                 + " nor a commit or a proposal; a deleted or expired message begins no thread"
-        case "text": "cannot go into a sealed chat, which takes only sealed"
+        case "text": "cannot go into a sealed chat, which takes only the field sealed"
         case "sealed": "needs a group that was created with sealed: true"
         case "epoch":
-            "makes a commit, which is no edit and has no thread, reply_to or mentions, and"
-                + " attachments only beside welcomes or group_info"
-        case "proposal": "is no edit, and has no thread, reply_to, mentions or attachments"
+            "makes an MLS commit, which cannot be an edit or have thread, reply_to or mentions,"
+                + " and can have attachments only with welcomes or group_info"
+        case "proposal": "cannot be an edit or have thread, reply_to, mentions or attachments"
         case "welcomes": "must be for members of the chat; add them first"
         case "seq": "must not be a commit or a proposal"
         case "on": "changes nothing"
@@ -187,7 +192,7 @@ extension ErrorReport {
         case .notReady:
             self.init(.notReady, "the server is starting", afterMilliseconds: 500)
         case .groupEnded:
-            self.init(.notReady, "a group of chats was just split", afterMilliseconds: 50)
+            self.init(.notReady, "a replica group was just split", afterMilliseconds: 50)
         }
     }
 

@@ -5,10 +5,11 @@ import Credentials
 import Settings
 
 /// Verifies an ID token of an identity provider (an issuer), and then runs the operation that uses
-/// it. If the client sends an authorization code, the token is first fetched from the provider.
+/// it, such as a log-in. The ID token is also called an *assertion*. If the client sends an
+/// authorization code, the token is first fetched from the provider.
 ///
-/// Only the claim `iss` is checked before a worker has verified the signature. So the errors for
-/// forged tokens do not reveal what the other claims must be.
+/// Only the claim `iss` is checked before a worker thread has verified the signature. So the errors
+/// for forged tokens do not reveal what the other claims must be.
 struct IssuerLogIn: RunningOperation {
     private enum State {
         case exchanging(AuthorizationCode, IssuerSettings)
@@ -23,11 +24,13 @@ struct IssuerLogIn: RunningOperation {
     private var state: State
     private let use: any AssertionUse
     private let now: WallTime
+    /// The setting `accounts.strict`.
     private let isStrict: Bool
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
-    /// Returns nil for an HS256 token whose `iss` names no issuer. That is an app's own assertion.
+    /// Returns nil for an HS256 token whose `iss` names no issuer. Such a token must be verified
+    /// with the shared secret of the app's own server.
     init?(
         _ token: SignedClaims, for use: any AssertionUse, among issuers: [IssuerSettings],
         _ request: OperationRequest
@@ -50,7 +53,7 @@ struct IssuerLogIn: RunningOperation {
     ) throws(ErrorReport) {
         guard let issuer = issuers.first(where: { $0.name == code.issuer }),
             issuer.web?.exchangesCodes == true
-        else { throw .invalidField("issuer", "must be the name of a provider that has exchange") }
+        else { throw .invalidField("issuer", "must be one whose codes the server exchanges") }
         state = .exchanging(code, issuer)
         (self.use, beganWithCode) = (use, true)
         (now, isStrict) = (request.time, request.isStrict)
@@ -132,7 +135,7 @@ struct IssuerLogIn: RunningOperation {
             let message = "the issuer \(issuer.name) gives no ID token for it: \(reason)"
             return .end(.refused(ErrorReport(.wrongCredentials, in: "code", message)))
         case .unavailable(let reason):
-            return Self.notReady("the issuer \(issuer.name) cannot take the code now: \(reason)")
+            return Self.notReady("the issuer \(issuer.name) cannot redeem the code now: \(reason)")
         }
     }
 

@@ -6,6 +6,7 @@ import ClusterRequests
 import MembershipWire
 public import MessageWire
 
+/// The HTTP calls that send something to a chat, and the look-ups that some messages need first.
 extension OperationTable {
     static let postOperations: [any Operation.Type] = [
         PostMessage.self, RemoveMessages.self, PostSignal.self,
@@ -30,12 +31,16 @@ struct PostMessage: Operation {
         ])
     private var post: Post
     private let isKey: Bool
+    /// Set if the request has no `client_id`. It makes one, from random bits or from the
+    /// `Idempotency-Key`.
     private var withoutID: PostWithoutID?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         isKey = request.isFromKey
         let body = try request.body(KeyDraft.self)
         post = Post(body.draft, to: try request.id(), by: request.user)
+        // A server key with the necessary rights need not be a member. Its name in `extras` tells
+        // the chat so.
         let moderates = post.isRemoval && request.moderatesAsKey
         if moderates || request.managesChats(with: .write) {
             post.extras = post.extras ?? MessageExtras()
@@ -85,13 +90,16 @@ struct PostWithMentions: RunningOperation {
 
 extension Post {
     /// The operation that must run before this post is proposed; nil if it needs none. Its first
-    /// step is always a query, and its last one is `postHeld` or a refusal.
+    /// step is always a query, and its last one is a refusal or `postHeld`, which sends the post.
     @inlinable @inline(__always)
     public func preparation() -> (any RunningOperation)? {
         body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps() : nil
     }
 
     @usableFromInline func lookUps() -> (any RunningOperation)? {
+        // Without mentions and attachments, only a reaction that is blank or has several words
+        // needs a look-up. It could serve as a message, so it is refused where only admins may
+        // post.
         guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
         if body.hasMentions { return PostWithMentions(self) }
         let prepared = PostWithAttachments(self)

@@ -2,6 +2,8 @@ import ChatSchema
 import ChatWire
 import Credentials
 
+/// The HTTP calls of long polling, which carries a session's frames for a client that cannot use a
+/// WebSocket.
 extension OperationTable {
     static let pollOperations: [any Operation.Type] = [
         BeginPolling.self, ReceiveFrames.self, PostFrames.self, EndPolling.self,
@@ -27,7 +29,7 @@ struct BeginPolling: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let hello = try request.body(PollHello.self).hello
         guard hello.resume != .malformed else {
-            throw .invalidField("resume", "needs session and push")
+            throw .invalidField("resume", "must have the fields session and push")
         }
         guard hello.device == nil || hello.device == request.identity.device else {
             throw .invalidField("device", "must be that of the token")
@@ -85,6 +87,8 @@ struct EndPolling: Operation {
 }
 
 extension OperationRequest {
+    /// The access token of an HTTP request. Throws for a call that came as a `call` frame in a
+    /// session, which has no token.
     fileprivate func pollingToken() throws(ErrorReport) -> AccessToken {
         guard let token else {
             throw ErrorReport(.notAllowed, "long polling cannot be used within a session")

@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls that list the push services, and register or remove a device's push token.
 extension OperationTable {
     static let pushOperations: [any Operation.Type] = [
         ShowPush.self, SetPush.self, RemovePush.self,
@@ -55,7 +56,8 @@ struct SetPush: Operation {
         let target = PushTarget(provider: body.provider, token: body.token, options: body.options)
         let caller = request.identity
         let logIn = caller.logIn
-        // A server key that acts on behalf of a user has no log-in of that user.
+        // `registerPush` removes the push token when the caller's log-in ends. A server key that
+        // acts on behalf of a user has no log-in of that user, so it uses `setPush`.
         let hasLogIn = caller.device != Identity.nobody.device
         command = AccountCommand(
             request.user,
@@ -63,7 +65,7 @@ struct SetPush: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct RemovePush: Operation {
@@ -77,5 +79,5 @@ struct RemovePush: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }

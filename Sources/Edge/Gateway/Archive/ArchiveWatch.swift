@@ -6,7 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Decides when the archived chats of this node's users need an `ArchiveReview`.
+/// Decides when the archived chats of this node's users need a *review* (`ArchiveReview`), which
+/// finds those that new activity has brought back, and stores that in the user's account.
 ///
 /// A user can archive a chat until its next message. The membership group stores the archiving, but
 /// only the message group sees the message, so somebody must compare the two before open sessions
@@ -14,8 +15,9 @@ import MessageWire
 /// one may have brought a chat back. A needless review changes nothing.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
-        /// For each chat that is archived until a message, the end of its muting. Nil until a list
-        /// or a review has read the account.
+        /// For each chat that is archived until a message, the time until which the user has muted
+        /// it. No message brings the chat back before then. Nil until the user's settings are
+        /// known, from a request for the chat list or from a review.
         var archived: SortedMap<ChatID, WallTime>?
         /// The chats for the next review.
         var changed = SortedMap<ChatID, Bool>()
@@ -34,6 +36,7 @@ struct ArchiveWatch: Sendable {
     private var users = HashTable<UserID, Watched>()
     /// The users whose review is under way.
     private var running = HashTable<UserID, Bool>()
+    /// When each user's next review is due.
     private var reviews = DeadlineQueue<UserID>()
     /// For each user, when the next muting of an archived chat ends. The chat may come back then.
     private var muteEnds = DeadlineQueue<UserID>()
@@ -60,8 +63,8 @@ struct ArchiveWatch: Sendable {
     /// Finds the chats of a chat list that new activity has brought back from the archive, and
     /// unarchives them in the list. Returns the commands that store this in the user's account.
     mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
-        // Do not learn from the list while a review runs: a slow list can predate the archiving
-        // that caused the review.
+        // Do not take the archived chats from this list while a review runs. The list may have been
+        // read before the archiving that caused the review.
         if lacksSettings(of: list.user), running[list.user] == nil {
             record(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
         }
@@ -94,7 +97,7 @@ struct ArchiveWatch: Sendable {
             guard let time = own.archivedAt?.time else { continue }
             archived[chat] = own.mutedUntil
             // A muting may have ended while the user was away. That can bring the chat back without
-            // changing its row in the chat list, so `sync` would not show it.
+            // changing its row in the chat list, and a client's `sync` fetches only changed rows.
             if isFirst, own.mutedUntil > time, own.mutedUntil <= now.wall {
                 review(chat, of: user, at: now.monotonic + Self.delay)
             }
@@ -170,6 +173,7 @@ struct ArchiveWatch: Sendable {
         for chat in done.skipped { review(chat, of: done.user, at: now + Self.retryDelay) }
     }
 
+    /// Adds the chat to the user's next review, and schedules that review unless it is scheduled.
     private mutating func review(_ chat: ChatID, of user: UserID, at time: Instant) {
         guard users.update(user, { $0.changed[chat] = true }) != nil else { return }
         if !reviews.contains(user) { reviews.set(user, atNanoseconds: time.nanoseconds) }

@@ -13,6 +13,8 @@ extension Post {
         return action == .edit
     }
 
+    /// The chat and the sender. The check's event can include the app's own (external) ids for
+    /// them.
     var subjects: EventSubjects { EventSubjects(chat: chat, from: sender) }
 
     /// The JSON object that the app's check gets.
@@ -23,6 +25,7 @@ extension Post {
         json.member("kind", HookSettings.check)
         if extras?.ciphertext != nil { json.member("sealed", true) }
         json.key("entry")
+        // The post has no time or `seq` yet, and `writeUnpublished` leaves these fields out.
         EntryFrame(entry(at: WallTime(milliseconds: 0)), chat: chat).writeUnpublished(into: &json)
         json.endObject()
         return json.take()

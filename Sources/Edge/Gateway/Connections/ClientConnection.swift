@@ -6,31 +6,33 @@ import Settings
 /// each frame reads it many times. The protocol's state is in an `HTTPSession` or a
 /// `SocketSession`.
 struct ClientConnection: Sendable {
+    /// A chat's entry may wait briefly to share a write with others. Other output may not.
     enum OutputKind: Sendable { case entry, other }
 
     private enum OutputState: Sendable {
-        /// The output is empty, or has only chat entries that were written since the last flush.
+        /// The output is empty, or has only chat entries that may still be deferred.
         case deferrable
-        /// The output has only entries, and waits in `DeferredOutput`.
+        /// The output has only entries, and waits for more of them: see `DeferredOutput`.
         case deferred
         /// The output is sent at the end of this iteration of the event loop.
         case urgent
     }
 
+    /// The bytes that the socket has not sent yet.
     var backlog = SocketBacklog()
     var rate: RateLimit
     /// The bytes that are collected for one write at the end of the event loop's iteration.
     private var output = ByteWriter()
     /// The capacity to reserve for the next output.
     private var usualOutput = 0
-    /// Entries that come before this time may wait, because the socket was just written.
+    /// Until this time, new entries may wait for more, because output was sent just before.
     private var deferralEnd = Instant(nanoseconds: .min)
     private var outputState = OutputState.deferrable
-    /// Whether `welcome` was sent over this WebSocket.
+    /// Whether the session has begun: the frame `welcome` was sent over this WebSocket.
     var isOpen = false
     /// The user and device of a WebSocket after its `hello`.
     var identity = Identity(user: UserID(0), device: DeviceID(0))
-    /// When the session last showed that a person is using it: see `Attention`.
+    /// When the session last showed a sign that a person is using it, such as typing.
     var lastSignAt: Instant?
     /// When to check again whether waiting pushes and requests can continue, or when a stopping
     /// node refuses a new connection that has sent nothing.
@@ -45,7 +47,7 @@ struct ClientConnection: Sendable {
     // MARK: Output
 
     /// Adds what `body` writes to the output. Returns true if the connection must now join the list
-    /// of those that are flushed at the end of this iteration of the event loop.
+    /// of those whose output is sent at the end of this iteration of the event loop.
     mutating func write(
         _ kind: OutputKind, at now: Instant, _ body: (inout ByteWriter) -> Void
     ) -> Bool {
@@ -60,7 +62,8 @@ struct ClientConnection: Sendable {
         return before == 0 || outputState == .deferred
     }
 
-    /// Keeps the output for later if it can wait, and returns whether it does.
+    /// Keeps the output for later if it can wait, and returns whether it does. It never waits while
+    /// the shell reports unsent bytes for the socket.
     mutating func deferOutput(at now: Instant) -> Bool {
         guard outputState == .deferrable, !output.isEmpty, now < deferralEnd, backlog.reported == 0
         else { return false }

@@ -1,15 +1,18 @@
 import Base
 
 /// All connections of clients, whatever their protocol. It decides when their output leaves, and
-/// keeps one timer for each.
+/// keeps one timer for each. A long-polling session counts as a connection too, but has no socket,
+/// so its output goes to the `PollTable`.
 struct ConnectionTable: Sendable {
+    /// A deadline that is further away than this is rounded down to a multiple of
+    /// `tickNanoseconds`.
     private static let farNanoseconds: Int64 = 10_000_000_000
     private static let tickNanoseconds: Int64 = 250_000_000
 
     private var connections = SlotTable<ConnectionID, ClientConnection>()
     private var timers = DeadlineQueue<ConnectionID>()
-    /// Connections that got output in this iteration of the event loop. Some may be flushed
-    /// already.
+    /// Connections that got output in this iteration of the event loop. The output of some may have
+    /// been sent already.
     private var written: [ConnectionID] = []
     private var deferred = DeferredOutput()
 
@@ -67,8 +70,9 @@ struct ConnectionTable: Sendable {
         if sent != nil { Self.emit(bytes, to: connection, &polls, into: &directives) }
     }
 
-    /// Sends the output of this iteration of the event loop, except for entries that can share a
-    /// later write.
+    /// Sends the output of this iteration of the event loop. If many connections have output, chat
+    /// entries for a socket that was written a moment ago wait briefly, to share one write with
+    /// later entries.
     mutating func flushWritten(
         at now: Instant, _ polls: inout PollTable, into directives: inout [GatewayDirective]
     ) {

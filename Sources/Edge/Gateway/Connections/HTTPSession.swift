@@ -25,12 +25,13 @@ struct HTTPSession: Sendable {
         case failed(HTTPFailure)
     }
 
-    /// An authenticated call without its body. It depends only on the request's head, so a
-    /// following request with the same head reuses it, and needs no routing and no check of its
-    /// token.
+    /// An authenticated call without its body. It depends only on the request's head (the first
+    /// line and the headers). So a following request with the same head reuses it, and needs no
+    /// routing and no check of its token.
     struct Call: Sendable {
         enum Target: Sendable {
-            /// The hot path: a message to this chat, which the gateway posts without an operation.
+            /// The hot path: a message to this chat. The gateway posts it directly, without the
+            /// general steps of an `Operation`.
             case messages(ChatID, from: DeviceID, idempotencyKey: Bytes)
             case operation(any Operation.Type, OperationRequest)
         }
@@ -47,6 +48,7 @@ struct HTTPSession: Sendable {
     private var decoder: HTTPRequestDecoder
     /// The call of the last request, if it was authenticated.
     private var call: Call?
+    /// The connection's last valid token, which need not be verified again.
     var token: VerifiedToken?
     /// The request's `Origin`, if CORS headers must allow that origin to read the response.
     var origin: String?
@@ -56,14 +58,16 @@ struct HTTPSession: Sendable {
     var conditions = HTTPConditions()
     /// The rate limits of the clients that share this connection, if it comes from a proxy.
     var rates = ProxiedRates()
+    /// The route of the present request, for metrics.
     var route = GatewayTraffic.otherRoute
     /// Whether the client has shut down its sending side of the connection.
     var isHalfClosed = false
     private var phase: Phase
+    /// Whether the request is HTTP/1.0.
     private(set) var isVersion10 = false
     /// The number of bytes that have arrived after the last complete request.
     private(set) var unfinishedBytes = 0
-    /// The number of the latest request.
+    /// The number of the latest request. A request with its response is an *exchange*.
     private(set) var exchange: UInt64 = 0
 
     /// The most bytes of pipelined requests that may wait. Beyond it the connection is closed.
@@ -133,7 +137,8 @@ struct HTTPSession: Sendable {
         return decoder.takeContinueExpectation() ? .sendContinue : .needsMore
     }
 
-    /// The call of the request before, if this one has the same head and the token is still valid.
+    /// The call of the previous request, if its token is still valid. Nil if this request has
+    /// another head, because `next` has then cleared the call.
     func repeatedCall(at now: WallTime, revocations: UInt64) -> Call? {
         guard let call, now < call.expires else { return nil }
         if isPlanted(.keyOutlivesRevocation) { return call }
@@ -143,6 +148,7 @@ struct HTTPSession: Sendable {
 
     mutating func remember(_ call: Call) { self.call = call }
 
+    /// Updates the phase after an incomplete request has grown.
     private mutating func recordPart(at now: Instant) {
         switch phase {
         case .idle where decoder.hasPartialBody, .readingHead where decoder.hasPartialBody:
@@ -165,7 +171,7 @@ struct HTTPSession: Sendable {
         return (method, keepsAlive, route)
     }
 
-    /// The bytes after the request that became a WebSocket.
+    /// The bytes that have arrived after the request that upgraded the connection to a WebSocket.
     mutating func takeRemainder() -> Bytes { decoder.takeRemainder() }
 
     func deadline(_ settings: GatewaySettings) -> Instant? {
@@ -187,7 +193,7 @@ struct HTTPSession: Sendable {
 
     /// The error at the deadline; nil if no request has begun. Nothing was done for the request, so
     /// the client may retry it.
-    func lateness(_ settings: GatewaySettings) -> ErrorReport? {
+    func timeoutError(_ settings: GatewaySettings) -> ErrorReport? {
         let message: String
         switch phase {
         case .idle, .answering: return nil

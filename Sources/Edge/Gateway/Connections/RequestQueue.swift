@@ -5,6 +5,7 @@ import Settings
 /// What a request counts for in the limits of its connection.
 struct RequestWeight: Hashable, Sendable {
     enum Kind: Sendable {
+        /// Any other request, such as a message. Its answer is small.
         case command
         /// The answer can be a whole page.
         case query
@@ -28,8 +29,10 @@ struct RequestQueue: Sendable {
     }
 
     private var waiting: [Waiting] = []
+    /// The index of the first request in `waiting` that has not started.
     private var front = 0
     private var waitingBytes = 0
+    /// The number of requests in progress.
     private(set) var outstanding = 0
     private var outstandingBytes = 0
     private var outstandingQueries = 0
@@ -40,16 +43,17 @@ struct RequestQueue: Sendable {
 
     /// The most bytes of waiting requests. The same limit applies to those in progress.
     static let bytesMaximum = 4 << 20
-    /// The assumed size of the answer to a query: a page of 512 KiB, plus escapes.
+    /// The assumed size of the answer to a query: a page of 512 KiB, plus JSON's escapes.
     private static let answerBytes = 640 << 10
 
     var hasWaiting: Bool { front < waiting.count }
 
-    /// Whether the next request waits for the socket and not for an answer. Mutating, so that the
-    /// value is not copied.
+    /// Whether the next request waits although none is in progress, because the client has not read
+    /// earlier answers from its socket. It is `mutating` only so that Swift does not copy the
+    /// queue.
     mutating func checkHeldBack() -> Bool { hasWaiting && outstanding == 0 }
 
-    /// The same as `hasWaiting`, without a copy.
+    /// The same as `hasWaiting`, but `mutating`, so that Swift does not copy the queue.
     mutating func checkWaiting() -> Bool { hasWaiting }
 
     /// Whether a command, as opposed to a query, can start without waiting.
@@ -94,6 +98,7 @@ struct RequestQueue: Sendable {
             waiting.removeAll(keepingCapacity: true)
             front = 0
         } else if front >= 64, front * 2 >= waiting.count {
+            // Removing from the front moves all other elements, so it is done seldom.
             waiting.removeFirst(front)
             front = 0
         }

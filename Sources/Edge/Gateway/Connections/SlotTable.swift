@@ -2,7 +2,8 @@ import Base
 
 /// A key of a `SlotTable`.
 protocol SlotKey: Comparable, Sendable {
-    /// Equal for equal keys, and nearly always different for others.
+    /// The number that the table hashes. It is equal for equal keys, and nearly always different
+    /// for others.
     var slotNumber: UInt64 { get }
 }
 
@@ -26,15 +27,19 @@ extension SlotValue {
 /// and back. A standard dictionary also pays for a hash that resists chosen keys, which is not
 /// needed here, because clients choose no keys.
 ///
-/// The index uses open addressing with linear probing, like `HashTable`. Unlike there, a value
-/// keeps its slot when the index grows.
+/// A *slot* is an element of the array of values. A hash table, the index, finds a key's slot, and
+/// its elements are called *places*. It uses open addressing with linear probing, like `HashTable`.
+/// Unlike there, a value keeps its slot when the index grows.
 struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     /// The slot for each place of the index; -1 if the place is free.
     private var index: [Int32] = []
+    /// A hash is shifted right by this many bits to give a place of the index.
     private var shift: UInt64 = 64
+    /// The key of each slot.
     private var keys: [Key] = []
     /// Slot `n` is element `n + 1`; the first element is nil, for keys that have no slot.
     private var slots: [Value?] = [nil]
+    /// The slots that can be reused.
     private var free: [Int] = []
     /// The last look-up of `update`, because one frame updates its connection many times.
     private var recent: (key: Key, slot: Int)?
@@ -138,6 +143,7 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
         return place
     }
 
+    /// Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
     private func firstPlace(of key: Key) -> Int {
         Int(truncatingIfNeeded: (key.slotNumber &* 0x9E37_79B9_7F4A_7C15) &>> shift)
     }

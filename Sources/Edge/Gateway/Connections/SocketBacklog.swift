@@ -5,7 +5,10 @@ import Base
 /// The shell reports the number after each attempt to write. The gateway adds the bytes that it has
 /// produced in the present iteration of the event loop, which the shell has not tried to write yet.
 struct SocketBacklog: Sendable {
+    /// The number in the shell's last report.
     private(set) var reported = 0
+    /// `sentNow` counts the bytes that the gateway has produced in the iteration at the time
+    /// `sentAt`, since the shell's last report.
     private var sentAt: Instant?
     private var sentNow = 0
     /// The total of bytes given to the shell. `taken` is how many of them it has written.

@@ -8,8 +8,10 @@ import MembershipWire
 import MessageWire
 import Settings
 
-// HTTP requests, and the responses to them. An `HTTPSession` is large, and the subscript of its
-// table copies it. So the path of each request uses `update`.
+// HTTP requests, and the responses to them. An *exchange* is one request with its response, and is
+// known by its number on the connection. `exchanges` has each connection's `HTTPSession`. That
+// value is large, and the table's subscript copies it, so code that runs for each request uses
+// `update`.
 extension GatewayInstance {
     var origins: PageOrigins { PageOrigins(urls: urls) }
 
@@ -53,6 +55,8 @@ extension GatewayInstance {
         let call = exchanges.update(connection) {
             $0.repeatedCall(at: time, revocations: revocations)
         }
+        // The request has the same head as the previous one, its token has not expired, and no
+        // token was revoked since. So it needs no routing and no check of its token.
         if let call = call ?? nil {
             if let result = start(call, request.body, for: context) {
                 answer(exchange, result, on: connection)
@@ -98,6 +102,7 @@ extension GatewayInstance {
             var context = context
             switch Self.readDraft(body, for: &context) {
             case .success(let (draft, hasID)):
+                // A message shows that a person is using the device.
                 recordMessage(by: call.user, device)
                 let message = Post(draft, to: chat, by: call.user)
                 guard hasID else { return post(withoutID: message, key: key, for: context) }
@@ -116,6 +121,7 @@ extension GatewayInstance {
     )
         -> Result<(MessageDraft, hasID: Bool), ErrorReport>
     {
+        // The fast path, for a body with little more than a text and its `client_id`.
         if let draft = MessageDraft.plain(in: bytes) { return .success((draft, true)) }
         var body = RequestBody.document(bytes)
         let ignored = body.ignoredFieldsOfMessage()
@@ -123,6 +129,8 @@ extension GatewayInstance {
         return body.decode(KeyDraft.self).map { ($0.draft, $0.hasID) }
     }
 
+    /// Posts a message that has no `client_id`. It gets one that is derived from `key`, the
+    /// request's `Idempotency-Key`, or else a random one.
     @inline(never) private mutating func post(
         withoutID post: Post, key: Bytes, for context: RequestContext
     ) -> OperationResult? {
@@ -170,6 +178,9 @@ extension GatewayInstance {
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
+            // If this call revokes tokens, it may be a retry whose first attempt has revoked the
+            // request's own token. Then `holdBack` delays the refusal until all nodes know of that
+            // revocation.
             guard error == .tokenRevoked, found.type.revokesTokens else { return .refused(error) }
             var context = context
             let user = request.bearerToken.flatMap(TokenSigner.uncheckedUser)
@@ -249,7 +260,8 @@ extension GatewayInstance {
         answer(exchange, with: response, on: connection)
     }
 
-    /// The usual response on a connection that stays open. Its head is always the same.
+    /// The fast path for a successful response on a connection that stays open. `head` is
+    /// precomputed, and lacks only the headers that differ between responses.
     private mutating func answerAsUsual(
         _ exchange: UInt64, _ response: (status: Int, head: Bytes, body: Bytes),
         on connection: ConnectionID
@@ -287,6 +299,7 @@ extension GatewayInstance {
         return exchanges.update(connection) { $0.finish(exchange, at: now) } ?? nil
     }
 
+    /// Adds the headers `Date` and `Connection`.
     mutating func completed(
         _ response: HTTPResponse, isLast: Bool, on connection: ConnectionID
     ) -> HTTPResponse {
@@ -309,9 +322,10 @@ extension GatewayInstance {
         sendLast(status: failure.status, report, to: connection)
     }
 
-    /// Sends a response that belongs to no request, and closes the connection.
+    /// Sends an error response that needs no complete request, and closes the connection.
     mutating func sendLast(status: Int, _ report: ErrorReport, to connection: ConnectionID) {
-        // The request's origin is unknown here. Any may read the error, which has no user's data.
+        // The request's origin is unknown here. Any origin may read the error, which has no user's
+        // data.
         let origin = settings.originsAllowed.isEmpty ? nil : "*"
         sendLast(status: status, report, to: connection, readableBy: origin)
     }

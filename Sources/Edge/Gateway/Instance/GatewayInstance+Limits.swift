@@ -35,6 +35,9 @@ extension GatewayInstance {
         return countShared(of: connection, after: verdict ?? .passed)
     }
 
+    /// Counts a request against the rates of its address and its session's user.
+    ///
+    /// - Parameter own: the verdict of the connection's own rate limit.
     private mutating func countShared(of connection: ConnectionID, after own: RateLimit.Verdict)
         -> RateLimit.Verdict
     {
@@ -61,7 +64,8 @@ extension GatewayInstance {
         return verdict
     }
 
-    /// Bounds the memory that clients without a token can take with unfinished requests.
+    /// Bounds the memory that clients without a token can take with unfinished requests. Only a
+    /// limited number of them may have a large one at a time, and further ones get 503.
     mutating func limitUnfinishedRequest(of connection: ConnectionID) {
         let bytesMaximum = ClientTable.anonymousBytesMaximum
         guard exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > bytesMaximum,
@@ -79,19 +83,20 @@ extension GatewayInstance {
         sendLast(status: 503, limit.report(settings), to: connection)
     }
 
-    /// An overloaded gateway drops typing and delays receipts.
+    /// An overloaded gateway drops typing indicators, and delays delivery and read receipts.
     public mutating func setOverloaded(_ isOverloaded: Bool) {
         traffic.isOverloaded = isOverloaded
         receipts.isDelaying = isOverloaded
     }
 
-    /// Sets the least time between two privacy queries for delivery and read receipts. Receipts
-    /// that arrive in between share the next query.
+    /// Sets the least time between two queries that ask who may get delivery and read receipts.
+    /// Receipts that arrive in between share the next query.
     public mutating func setReceiptDeferral(_ deferral: Duration) {
         receipts.questionInterval = deferral
     }
 
-    /// The node has refused a message because the leader of its group had no room.
+    /// Counts a message that was refused on its way to its replica group, because too many requests
+    /// were waiting.
     public mutating func countShedMessage() { traffic.messagesShedByRouter += 1 }
 
     /// Like `countShedMessage`, for any other request.

@@ -7,22 +7,26 @@ import MessageWire
 
 /// A `typing` or `signal` frame that waits until its recipients are known.
 struct PendingSignal: Sendable {
+    /// The encoded frame.
     let text: Bytes
     let connection: ConnectionID
     let chat: ChatID
     let sender: UserID
     /// Unlike a signal, typing is not sent to the sender's other devices.
     let isTyping: Bool
-    /// The call that waits for the outcome. A frame is answered only if it is refused.
+    /// The HTTP call that waits for the outcome. Nil for a frame, which is answered only if it is
+    /// refused.
     var call: RequestContext?
 }
 
-// Typing and signals. Nothing stores them, and nothing waits for their delivery.
+// Typing indicators and signals. A *signal* carries an app's own data to the connected members of a
+// chat. Nothing stores either of them, and nothing waits for their delivery.
 extension GatewayInstance {
     mutating func passOnTyping(
         _ isOn: Bool, in chat: ChatID, by user: UserID, from connection: ConnectionID
     ) {
-        // Drop "stopped typing" too: clients hide the indicator after some seconds anyway.
+        // An overloaded gateway drops typing indicators. It drops "stopped typing" too:
+        // clients hide the indicator after some seconds anyway.
         if traffic.isOverloaded {
             traffic.typingShed += 1
             return
@@ -48,7 +52,10 @@ extension GatewayInstance {
         findRecipients(of: PendingSignal(signal, from: identity, on: connection), among: users)
     }
 
-    /// Returns the call's result, or nil if an answer must arrive first.
+    /// Passes on the signal of an HTTP call. Returns the call's result, or nil if the recipients or
+    /// their blocks must be looked up first.
+    ///
+    /// - Parameter recipients: nil unless the call has found them already.
     mutating func passOn(
         _ call: SignalCall, recipients: [UserID]?, for context: RequestContext
     ) -> OperationResult? {
@@ -96,6 +103,7 @@ extension GatewayInstance {
             send(signal, to: users)
             return .noContent
         }
+        // Ask the membership groups from whom the signal must be withheld.
         let sign = SignOfLife(.signal, of: signal.sender, in: signal.chat, to: users)
         ask(.lookUp(.privacy(.withheld([sign]))), .audience(signal, users))
         return nil

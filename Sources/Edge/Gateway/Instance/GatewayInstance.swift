@@ -16,13 +16,15 @@ public import Settings
 public struct GatewayInstance: Sendable {
     let node: NodeID
     var settings: GatewaySettings
-    /// The limits in force, which clients are told. The replica groups check them.
+    /// The limits that the state machines enforce. The gateway has them to tell its clients.
     public var limits = MachineLimits()
-    /// Whether new messages get `overloaded`. The node sets it.
+    /// Whether new messages get the error `overloaded`. An overloaded node sets it while it passes
+    /// on bytes that it has left unread for too long.
     public var refusesMessages = false
     var random: SeededRandom
 
-    // Connections. The protocol state of each is in `exchanges` or in `sockets`.
+    // Connections. The protocol state of each is in `exchanges` for HTTP, or in `sockets` for
+    // WebSockets.
     var connections = ConnectionTable()
     var exchanges = SlotTable<ConnectionID, HTTPSession>()
     var sockets = SlotTable<ConnectionID, SocketSession>()
@@ -30,7 +32,9 @@ public struct GatewayInstance: Sendable {
     var polls = PollTable()
     /// Passes a long-polling request on to the node that has its session.
     var relay = PollRelay()
+    /// The clients' IP addresses, and the limits that several connections share.
     var clients: ClientTable
+    /// Whether the node takes new clients.
     var availability = Availability()
 
     // Requests.
@@ -42,8 +46,10 @@ public struct GatewayInstance: Sendable {
     var pages = StaticPages()
     /// The messages that wait for the app's check, which accepts, changes or refuses them.
     var checks = MessageChecks()
-    /// Sends codes and notices about accounts to the hooks and to the mail server.
+    /// Sends codes (such as for a password reset) and security notices (such as of a new log-in) to
+    /// users, through the operator's webhooks and the mail server.
     var notices: NoticeSender
+    /// Spaces out the attachment parts of uploads.
     var uploads = UploadPace<PendingPart>()
     /// The downloads that wait until their client has read the previous bytes.
     var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
@@ -59,6 +65,7 @@ public struct GatewayInstance: Sendable {
     /// replica groups that stream to this node, and their partitions.
     var gaps: StreamGaps
     var presence = PresenceTracker()
+    /// The delivery and read receipts that wait to be sent.
     var receipts = ReceiptQueue()
     /// Notices when a message brings a chat back from a user's archive.
     var archives = ArchiveWatch()
@@ -103,10 +110,10 @@ public struct GatewayInstance: Sendable {
         notices = NoticeSender(node: node, seed: secrets.next())
     }
 
-    /// A separate stream of random numbers for secret seeds. Clients see numbers of `random`
-    /// itself.
+    /// The id of a separate sequence of random numbers, for secret seeds. These must not come from
+    /// `random` itself, because clients see its numbers.
     private static let secretsStream: UInt64 = 1
-    /// The stream of random numbers for `checks`.
+    /// The id of the sequence of random numbers for `checks`.
     static let checksStream: UInt64 = 2
 
     // MARK: - Clients
@@ -218,7 +225,8 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - Delivery
 
-    /// A message group's stream has brought a committed entry or position for users of this node.
+    /// A message group's stream has brought something for users of this node, such as a
+    /// committed entry or a read position.
     public mutating func delivered(
         _ delivery: Delivery, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -264,10 +272,11 @@ public struct GatewayInstance: Sendable {
         end(&directives)
     }
 
-    /// Ends an iteration of the event loop. Each connection's output is sent in one write, or
-    /// deferred.
+    /// Ends an iteration of the event loop. Each connection's output is sent in one write. If many
+    /// connections have output, pushed entries may wait to share a later write.
     public mutating func endTurn(into directives: inout [GatewayDirective]) {
         swap(&self.directives, &directives)
+        // Refuse the requests whose password hashing was dropped from the full queue.
         refuseDroppedJobs()
         repeat {
             connections.flushWritten(at: now.monotonic, &polls, into: &self.directives)

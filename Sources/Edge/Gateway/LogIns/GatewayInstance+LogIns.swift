@@ -49,7 +49,7 @@ extension GatewayInstance {
         finish(context, .refused(isKnown ? report : ErrorReport(answer)))
     }
 
-    /// Starts or queues `work`, or returns an error if too much waits.
+    /// Starts or queues the hashing or check of a password, or returns an error if too much waits.
     mutating func start(
         _ work: GatewayWork, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
@@ -69,11 +69,12 @@ extension GatewayInstance {
         return nil
     }
 
-    /// Gives `task` to the worker of its issuer, or returns an error if too much waits.
+    /// Gives `task` to the worker thread of its identity provider (its issuer), or returns an error
+    /// if too much waits.
     mutating func start(
         _ task: IssuerTask, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
-        // Nobody waits for the answer any more.
+        // Do not redeem an authorization code at the provider for a client that has gone.
         if case .code = task, clients[context.connection] == nil { return nil }
         if let report = clients.begin(task, on: context.connection, settings, at: now.monotonic) {
             counters.limited += 1
@@ -98,6 +99,7 @@ extension GatewayInstance {
         }
     }
 
+    /// Forgets this client's wrong passwords for the account, as a log-in does.
     mutating func forgiveGuesses(at name: String, on connection: ConnectionID) {
         guard let client = clients[connection] else { return }
         logIns.loggedIn(to: name, from: client, at: now.monotonic)

@@ -1,10 +1,11 @@
 import Base
 import ChatTypes
 
-/// What a mail says. No subject has a text that a user chose.
+/// The subject and body of a mail to a user. A subject never contains text that a user has chosen.
 package struct MailText: Sendable {
     let subject: String
     let lines: [String]
+    /// The code in the text, which must not reach the log. Empty if there is none.
     var secret = ""
 
     package static func reset(of name: String, code: String, link: String, until end: WallTime)
@@ -20,7 +21,7 @@ package struct MailText: Sendable {
             ], secret: code)
     }
 
-    /// It goes to an address that anybody can enter, so it does not even name the account.
+    /// This mail goes to an address that anybody can enter, so it does not even name the account.
     package static func confirmation(code: String, link: String, until end: WallTime) -> MailText {
         MailText(
             subject: "Confirm your e-mail address",

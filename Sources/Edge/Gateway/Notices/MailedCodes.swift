@@ -10,6 +10,8 @@ struct MailedCodes: Sendable {
     private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     private let account: Account
+    /// A number that the signatures of the account's tokens and codes cover. An operator changes
+    /// it with `clusterctl token void`, which invalidates them all.
     private let epoch: TokenEpoch
     private let signer: TokenSigner
     private let url: String
@@ -54,9 +56,9 @@ struct MailedCodes: Sendable {
         state(for: purpose).map { code.isValid(as: purpose, for: $0, by: signer, at: now) } ?? false
     }
 
-    /// The facts that a code's signature covers. Codes are not stored, so a change of any of these
-    /// facts, such as a new password, is what invalidates them. Nil if the account can have no
-    /// code.
+    /// The account's fields that a code's signature covers. Codes are not stored, so a change of
+    /// any of these fields, such as a new password, is what invalidates them. Nil if the account
+    /// can have no code.
     private func state(for purpose: AccountCode.Purpose) -> Bytes? {
         let access = account.access
         var writer = ByteWriter()
@@ -69,7 +71,8 @@ struct MailedCodes: Sendable {
             guard let address = access.recovery.unconfirmed else { return nil }
             writer.write(address.text, account.isDisabled)
         }
-        // Leaving out a count of 0 keeps valid the codes of releases that had no such count.
+        // Raising `codesEnded` invalidates all codes of the account. Earlier releases had no such
+        // count, so leaving out 0 keeps their codes valid.
         if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()
     }
@@ -86,6 +89,7 @@ extension Account {
     /// Whether an identity provider (an issuer) has created the account. Such an account gets no
     /// password, which would still work after the provider has locked the user out.
     public var belongsToIssuer: Bool {
+        // An identity without `linked` is the one with which the account was created.
         access.identities.contains { $0.linked == nil && $0.isIssuers }
     }
 

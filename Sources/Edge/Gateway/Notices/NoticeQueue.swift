@@ -1,10 +1,13 @@
 import Base
 import Settings
 
-/// Keeps each code and notice until its hook or the mail server has accepted it.
+/// Queues security notices for users, and the codes that reset a password or confirm an e-mail
+/// address. Each waits until it expires, or its destination has accepted or finally refused it. A
+/// destination is the mail server, or one of the operator's webhooks (a hook).
 ///
 /// Codes are secrets and expire soon, so they wait in this node's memory and enter no log. Each
-/// destination has its own room and its own requests, so one that hangs delays no other.
+/// destination has its own limits on waiting notices and on requests, so a destination that hangs
+/// delays no other.
 package struct NoticeQueue: Sendable {
     /// A code or a notice on its way to one destination.
     package struct Notice: Sendable {
@@ -14,13 +17,14 @@ package struct NoticeQueue: Sendable {
         fileprivate let destination: Int
         fileprivate let expires: Instant
         fileprivate var due: Instant
+        /// The wait after the next failure. It doubles each time.
         fileprivate var delay: Duration = .seconds(1)
     }
 
     private struct Destination: Sendable {
         /// Nil for the mail server.
         let hook: HookSettings?
-        /// One queue for each `NoticeKind.rank`.
+        /// One queue for each priority (`NoticeKind.rank`), the most urgent first.
         var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
         var runningCount = 0
 
@@ -29,7 +33,7 @@ package struct NoticeQueue: Sendable {
         var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
     }
 
-    /// For each destination and rank.
+    /// The most waiting notices for each destination and rank.
     package static let waitingMaximum = 1_024
     private static let delayMaximum: Duration = .seconds(60)
 
@@ -38,7 +42,7 @@ package struct NoticeQueue: Sendable {
 
     package init() {}
 
-    /// Call it before the first notice.
+    /// Sets the destinations. Call it before adding the first notice.
     package mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
         destinations = hooks.filter {
             $0.events.contains(where: HookSettings.accountKinds.contains)
@@ -51,7 +55,7 @@ package struct NoticeQueue: Sendable {
         destinations.compactMap(\.hook).filter { $0.events.contains(kind.hookEvent) }
     }
 
-    /// Returns false if too many of its rank wait for its destination.
+    /// Returns false if too many notices of the same priority wait for the same destination.
     ///
     /// - Parameter work: a mail, or a post to one of the hooks.
     package mutating func add(

@@ -4,10 +4,12 @@ import ChatWire
 import ClusterRequests
 import Settings
 
-/// Brings codes and notices to the hooks and to the mail server, within their rates.
+/// Sends codes (such as for a password reset) and security notices (such as of a new log-in) to
+/// users. It gives them to the operator's webhooks (hooks) and to the mail server, within rate
+/// limits.
 struct NoticeSender: Sendable {
     enum Directive: Sendable {
-        /// Do the notice's work, and answer with one call of `ended`.
+        /// Send the notice to its hook or to the mail server, and then call `ended` once.
         case start(NoticeQueue.Notice)
         case observe(GatewayObservation)
     }
@@ -18,7 +20,7 @@ struct NoticeSender: Sendable {
     private var mail: MailSettings?
     private var serial = 0
     var mailHealth = MailHealth()
-    /// By the name of the hook.
+    /// The last failure of each hook, by its name.
     private(set) var hookFailures = SortedMap<String, HookFailure>()
     /// Whether reset codes reach users, by a hook or by mail.
     private(set) var sendsResetCodes = false
@@ -31,7 +33,7 @@ struct NoticeSender: Sendable {
     /// When `takeDue` must be called next.
     var nextDeadline: Instant? { queue.nextDeadline }
 
-    /// Call it before the first notice.
+    /// Sets the hooks and the mail server that get notices. Call it before the first notice.
     mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
         self.mail = mail
         queue.deliver(to: hooks, mail: mail)
@@ -44,6 +46,7 @@ struct NoticeSender: Sendable {
         rates.count(from: client, at: now)
     }
 
+    /// - Parameter service: the name by which the mail calls this service.
     mutating func send(_ message: AccountMessage, from service: String, at now: Moment)
         -> [Directive]
     {
@@ -59,8 +62,8 @@ struct NoticeSender: Sendable {
         let recipient = message.recipient.flatMap {
             rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
         }
-        // Anybody can enter any address, and a hook would mail the code there. So the recipient's
-        // rate limits confirmations for hooks too.
+        // Anybody can enter any address, and a hook would mail the code there. So the rate limit of
+        // the recipient's address applies to confirmations for hooks too.
         if kind == .emailConfirmation, recipient != message.recipient { return [] }
         let id = newID(at: now.wall)
         var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }
@@ -71,7 +74,7 @@ struct NoticeSender: Sendable {
         }
         var reports: [Directive] = []
         for work in works where !queue.add(work, kind, for: user, at: now.monotonic) {
-            let reason = "\(NoticeQueue.waitingMaximum) wait for \(Self.target(work))"
+            let reason = "\(NoticeQueue.waitingMaximum) notices wait for \(Self.target(work))"
             reports.append(Self.report(kind, for: user, reason))
         }
         return reports + takeDue(at: now.monotonic)

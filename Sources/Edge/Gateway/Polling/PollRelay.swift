@@ -3,8 +3,9 @@ import ChatWire
 import ClientOperations
 import ClusterRequests
 
-/// Long polls that this node has passed on to the node with their session, and that await its
-/// answer.
+/// The requests of long-polling clients whose session is on another node. This node has passed them
+/// on to that node, and awaits its answers. Such a client receives frames by `GET`, and sends
+/// (posts) them by `POST`.
 ///
 /// A proxy may give each request of a session to any node. The relay keeps no state of a session,
 /// so any node can pass on the next request.
@@ -17,13 +18,14 @@ struct PollRelay: Sendable {
     private struct Waiting: Sendable {
         let context: RequestContext
         let node: NodeID
-        /// The `ack` of a `GET`; nil for other requests.
+        /// For a `GET`, which waits for frames, how many frames the client has acknowledged. Nil
+        /// for other requests.
         let ack: UInt64?
         let postedBytes: Int
     }
 
     /// How long a node may take beyond the time that the client wants to wait. The sum stays below
-    /// the 30 seconds of proxies.
+    /// 30 seconds, after which proxies often end a request.
     private static let answerTimeout: Duration = .seconds(4)
     /// The most bytes of posted frames on their way to one node. The limit is for each node, so a
     /// node that hangs delays no posts to the others.
@@ -54,11 +56,11 @@ struct PollRelay: Sendable {
         }
         guard waiting.count < countMaximum else {
             throw Self.overloaded(
-                "\(countMaximum) polls wait for other nodes, the node's gateway.connectionsMaximum")
+                "\(countMaximum) polls already wait for other nodes (gateway.connectionsMaximum)")
         }
         guard postedBytes[node, default: 0] + bytes <= Self.postedBytesMaximum else {
             throw Self.overloaded(
-                "a node passes on \(Self.postedBytesMaximum) bytes of frames to another at a time")
+                "at most \(Self.postedBytesMaximum) bytes of frames may wait for another node")
         }
         // The id is random. A counter would start again after a restart, and a late answer for the
         // previous process would then bring one client the frames of another.
@@ -70,7 +72,7 @@ struct PollRelay: Sendable {
         return id
     }
 
-    /// Nil if the request has ended before.
+    /// Takes the other node's answer. Returns nil if the request has ended before.
     mutating func answered(_ id: RequestID, status: UInt16, _ body: Bytes, by node: NodeID)
         -> Ending?
     {

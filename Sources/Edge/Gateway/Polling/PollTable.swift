@@ -1,10 +1,12 @@
 import Base
 import ClientOperations
 
-/// The polled sessions, by the ids of their connections.
+/// The long-polling sessions of this node. Each has a connection id, although it has no socket.
 struct PollTable: Sendable {
     typealias Answer = (PollCaller, OperationResult)
 
+    /// The connection ids of real sockets are below this number, and those of polled sessions above
+    /// it.
     private static let firstConnection: UInt64 = 1 << 63
 
     private var sessions = HashTable<ConnectionID, PollSession>()
@@ -21,6 +23,7 @@ struct PollTable: Sendable {
 
     var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
 
+    /// Adds a session. `request` is the HTTP request that brought the client's `hello`.
     mutating func add(greetedBy request: RequestContext) -> ConnectionID {
         lastConnection += 1
         sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
@@ -36,15 +39,21 @@ struct PollTable: Sendable {
 
     func backlogBytes(of connection: ConnectionID) -> Int? { sessions[connection]?.backlogBytes }
 
+    /// Remembers that the pushed frame with the number `push` has this entry, so that `withdraw`
+    /// can find the frame.
     mutating func record(_ entry: PushedEntry, push: UInt64, on connection: ConnectionID) {
         sessions[connection]?.record(entry, push: push)
     }
 
+    /// These texts were edited or deleted. The client gets a `gap` in place of each waiting frame
+    /// that has one of them.
     mutating func withdraw(_ texts: OutdatedTexts, from connection: ConnectionID) {
         if Self.owns(connection) { sessions[connection]?.withdraw(texts) }
     }
 
-    /// Lets a `GET` wait for frames, in place of an earlier one. Returns false for a wrong `ack`.
+    /// Lets a `GET` wait for frames, in place of an earlier one. `ack` is the number of frames that
+    /// the client has received. Returns false if there is no such session, or if the session has
+    /// not had that many frames.
     mutating func receive(
         on connection: ConnectionID, for caller: PollCaller, ack: UInt64, within wait: Duration,
         at now: Instant
@@ -60,7 +69,8 @@ struct PollTable: Sendable {
         return true
     }
 
-    /// Has the waiting request answered in this iteration of the event loop, even without frames.
+    /// Makes sure that the waiting request is answered in this iteration of the event loop, even
+    /// without frames.
     mutating func wake(_ connection: ConnectionID) {
         sessions[connection]?.isDue = true
         woken.append(connection)

@@ -4,9 +4,10 @@ import MessageWire
 /// The delivery and read receipts of one chat that wait to be sent. They are either every member's
 /// receipts, or the candidates for a **summary**, which tells only the highest positions in a chat.
 ///
-/// Receipts are sent in **rounds**. A round has the marks that were waiting when it began. Chats
-/// take turns in `ReceiptQueue`, and a large round needs several turns. In a large chat, at most
-/// one round begins in a second.
+/// Receipts are sent in **rounds**. A round has the marks that were waiting when it began.
+/// `ReceiptQueue` serves the chats in rotation. In its **turn**, a chat sends a limited number of
+/// receipts, so a large round needs several turns. For a summary, or with more members than
+/// `promptMembersMaximum`, at most one round begins in a second.
 struct ChatReceipts: Sendable {
     /// A chat's turn ends with the receipt that reaches this number of recipients.
     static let turnRecipientsMaximum = 1_024
@@ -15,24 +16,29 @@ struct ChatReceipts: Sendable {
     private static let pause: Duration = .seconds(1)
     /// Beyond this number of waiting marks, those of further members or threads are dropped.
     private static let marksMaximum = 4_096
-    /// A summary keeps this many members with the highest positions of each kind. If a block hides
-    /// the highest from a recipient, that recipient gets the next one.
+    /// A summary keeps this many members with the highest positions of each kind. The kinds are
+    /// delivered, read, and read in a thread. If a block hides the highest position from a
+    /// recipient, that recipient gets the next one.
     private static let holdersMaximum = 64
-    /// How many members of each kind a turn offers. Two usually suffice: the member with the
-    /// highest position gets the second highest, and everybody else the highest.
+    /// How many members' positions of each kind a summary sends in one turn. Two usually suffice:
+    /// the member with the highest position gets the second highest, and everybody else the
+    /// highest.
     private static let turnHoldersMaximum = 2
 
     private let isSummary: Bool
+    /// The chat's members who are connected to this node.
     private(set) var readers: [UserID] = []
     private var membersCount = 0
     /// The marks for the next round. For a summary, each has a single position (see `Mark.parts`),
     /// and they are sorted by `SummaryPosition.precedes`.
     private var waiting: [Mark] = []
+    /// The marks of the present round that are not sent yet.
     private var round: [Mark] = []
     private(set) var pausedUntil = Instant(nanoseconds: 0)
 
     init(isSummary: Bool) { self.isSummary = isSummary }
 
+    /// A measure of the memory that the chat takes.
     var size: Int { readers.count + waiting.count + round.count }
     var hasWaiting: Bool { !waiting.isEmpty }
     var isInRound: Bool { !round.isEmpty }
@@ -58,7 +64,8 @@ struct ChatReceipts: Sendable {
             if waiting[index].thread == mark.thread {
                 (waiting[index], isMerged) = (mark.merged(with: waiting[index]), true)
             } else if waiting[index].delivered != nil, mark.delivered != nil {
-                // That mark may be sent after the new one, and `delivered` must never decrease.
+                // The waiting mark may be sent after the new one, and `delivered` must never
+                // decrease.
                 waiting[index].delivered = mark.delivered
             }
         }
@@ -94,6 +101,7 @@ struct ChatReceipts: Sendable {
         -> [PendingReceipt]
     {
         if isSummary { return takeHighest(for: sessions, in: table) }
+        // In a larger chat, the sessions that have asked for summaries get only those.
         let audience: ReceiptSessions.Audience =
             membersCount <= ReceiptLimits.smallChatMaximum ? .all : .withoutSummaries
         let users = readers.filter { sessions.hasSession($0, of: audience, in: table) }
@@ -107,8 +115,9 @@ struct ChatReceipts: Sendable {
         return receipts
     }
 
-    /// Offers the next highest positions of each kind to the sessions that know only lower ones. If
-    /// these are withheld from a session, the next turn offers it the following ones.
+    /// Addresses the next highest positions of each kind to the sessions that know only lower ones.
+    /// If a session does not get them, for example because of a block, the next turn tries the
+    /// following ones.
     private mutating func takeHighest(for sessions: ReceiptSessions, in table: SessionTable)
         -> [PendingReceipt]
     {

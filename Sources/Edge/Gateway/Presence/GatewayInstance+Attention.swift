@@ -9,8 +9,9 @@ import MessageWire
 extension GatewayInstance {
     // MARK: - Signs
 
-    /// Records the sign in a frame. It is called when the frame arrives and not when it starts, so
-    /// that a queued frame cannot undo a later ping with `front: false`.
+    /// Records the sign in a frame. It is called when the frame arrives and not when it leaves the
+    /// connection's queue, so that a queued frame cannot undo a later ping with `front: false`,
+    /// which says that the app has gone to the background.
     mutating func recordSign(in frame: ClientFrame, on connection: ConnectionID) {
         switch frame {
         case .send, .typing(_, isOn: true): recordSign(on: connection, at: now.monotonic)
@@ -55,6 +56,8 @@ extension GatewayInstance {
         }
     }
 
+    /// Remembers a read mark. It becomes a sign only if it moves the read position, which
+    /// `recordMove` learns later.
     private mutating func recordMark(
         _ chat: ChatID, read: SequenceNumber, on connection: ConnectionID
     ) {
@@ -79,7 +82,7 @@ extension GatewayInstance {
         }
     }
 
-    /// Mutating, so that the value is not copied.
+    /// It is `mutating` only so that Swift copies no state.
     private mutating func isSession(_ connection: ConnectionID, of device: DeviceID) -> Bool {
         connections.update(connection) { $0.identity.device == device } == true
     }
@@ -91,8 +94,9 @@ extension GatewayInstance {
 
     // MARK: - Probes
 
-    /// Finds out which of these users are at a device, on any node. A user is if a session has had
-    /// a recent sign, and still answers a ping. The directive `recordPresence` follows for each.
+    /// Finds out which of these users are at a device, on any node. A user is at a device if a
+    /// session has had a recent sign, and still answers a ping. The directive `recordPresence`
+    /// follows for each such user.
     public mutating func probe(
         _ users: [UserID], at now: Moment, into directives: inout [GatewayDirective]
     ) {

@@ -11,12 +11,15 @@ typealias ReceiptFrame = (receipt: Receipt, connections: [ConnectionID])
 struct PendingReceipt: Sendable {
     private let mark: Mark
     let recipients: [UserID]
+    /// Which of the recipients' sessions get the receipt. A session can ask for *summaries*: only
+    /// the highest positions in a large chat, and not those of each member.
     private let audience: ReceiptSessions.Audience
 
     init(_ mark: Mark, to recipients: [UserID], _ audience: ReceiptSessions.Audience) {
         (self.mark, self.recipients, self.audience) = (mark, recipients, audience)
     }
 
+    /// What the membership group is asked, to find out from whom the receipt must be withheld.
     var sign: SignOfLife { SignOfLife(.receipt, of: mark.user, in: mark.chat, to: recipients) }
 
     /// Adds the frames for this mark. A recipient gets the read position only if both users have
@@ -37,13 +40,15 @@ struct PendingReceipt: Sendable {
             let connections = sessions.select(audience, of: users, for: mark, in: table)
             if !connections.isEmpty { frames.append((receipt, connections)) }
         } else if mark.delivered == nil {
-            // Nothing may be sent. Return before `select` records this position as told, so that
-            // sessions with summaries get the next member's position.
+            // Nothing may be sent. `select` would record the position as sent to the sessions with
+            // summaries, and they would then miss another member who reaches the same position.
             return
         }
         guard !rest.isEmpty else { return }
-        // A recipient with read receipts off would not get the next member's read position either,
-        // so `select` may record this one as told.
+        // `select` records the read position as sent, although it is withheld. That is harmless for
+        // a recipient with read receipts off, who gets no other member's read position either.
+        // Other recipients get here only for a mark with `delivered`, which in a summary never has
+        // a read position.
         let others = sessions.select(audience, of: rest, for: mark, in: table)
         if let delivered = mark.delivered, !others.isEmpty {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))

@@ -7,7 +7,8 @@ import ChatWire
 ///                   ▲                │no answer         │a friendship or a block changes
 ///                   └────────────────┴──────────────────┘
 ///
-/// A session is told nothing until the membership group has said whom its user may see.
+/// A session is told nothing until the membership group has said whom its user may see. A session
+/// is *due* when it has something to do and its `pausedUntil` has passed.
 struct PresenceWatches: Sendable {
     enum Step: Sendable {
         /// Ask which of these users the session may see, and report to `checked`.
@@ -16,26 +17,31 @@ struct PresenceWatches: Sendable {
     }
 
     private struct Watch: Sendable {
-        /// Ascending.
+        /// The users whom the client has asked to watch, ascending.
         var wanted: [UserID] = []
+        /// The wanted users whom the session may see.
         var visible: [UserID] = []
         var needsCheck = true
+        /// Whether the membership group's answer is awaited.
         var isAsked = false
         /// What the client was told.
         var shown: SortedMap<UserID, Presence.State> = SortedMap()
         /// Whether the next frame is the first after `watch`, which lists everybody, changed or
         /// not.
         var isNew = true
+        /// The latest presence of each user who may have changed since the last frame.
         var changes: SortedMap<UserID, Presence> = SortedMap()
-        var restsUntil: Instant
+        /// No frame is sent and no check begins before this time.
+        var pausedUntil: Instant
     }
 
     /// The least time between two presence frames of a session, and before a failed check is
     /// retried.
     private static let interval: Duration = .seconds(1)
 
-    /// What each session watches, and the sessions that may see each user. Neither is iterated.
+    /// What each session watches.
     private var watches = HashTable<ConnectionID, Watch>()
+    /// The sessions that watch each user, and may see them.
     private var watchers = HashTable<UserID, [ConnectionID]>()
     private var deadlines = DeadlineQueue<ConnectionID>()
 
@@ -43,9 +49,11 @@ struct PresenceWatches: Sendable {
 
     mutating func replace(_ users: [UserID], of connection: ConnectionID, at now: Instant) {
         setVisible([], of: connection)
-        var watch = Watch(restsUntil: watches[connection]?.restsUntil ?? now)
+        var watch = Watch(pausedUntil: watches[connection]?.pausedUntil ?? now)
         watch.wanted = Set(users).sorted()
         let shown = watches[connection]?.shown
+        // Remember whom the client shows as online, so that `checked` reports them as offline if
+        // the session may no longer see them.
         for user in watch.wanted where shown?[user] == .online { watch.shown[user] = .online }
         watch.isAsked = watches[connection]?.isAsked ?? false
         watches[connection] = watch
@@ -59,7 +67,7 @@ struct PresenceWatches: Sendable {
 
     // MARK: Who may see whom
 
-    /// The session's right to see `user`, or anybody, may have changed.
+    /// The session's right to see `user` may have changed. A nil `user` means any user.
     mutating func checkAgain(_ connection: ConnectionID, for user: UserID? = nil) {
         guard let wanted = watches[connection]?.wanted, user.map(wanted.contains) ?? true else {
             return
@@ -80,9 +88,11 @@ struct PresenceWatches: Sendable {
         guard var watch = watches[connection] else { return }
         defer { schedule(connection) }
         watch.isAsked = false
+        // With `needsCheck`, the watched users or the session's rights have changed since the
+        // question, so the answer may be outdated.
         guard let visible, !watch.needsCheck else {
             watch.needsCheck = true
-            watch.restsUntil = now + Self.interval
+            watch.pausedUntil = now + Self.interval
             watches[connection] = watch
             return
         }
@@ -114,7 +124,7 @@ struct PresenceWatches: Sendable {
     }
 
     private mutating func schedule(_ connection: ConnectionID) {
-        guard !deadlines.contains(connection), let due = watches[connection]?.restsUntil else {
+        guard !deadlines.contains(connection), let due = watches[connection]?.pausedUntil else {
             return
         }
         deadlines.set(connection, atNanoseconds: due.nanoseconds)
@@ -124,9 +134,10 @@ struct PresenceWatches: Sendable {
         deadlines.popDue(atNanoseconds: now.nanoseconds)
     }
 
-    /// The session's socket takes nothing now. Its changes wait.
+    /// The session cannot be sent a frame now, as when its socket has too many unsent bytes. Its
+    /// changes wait.
     mutating func postpone(_ connection: ConnectionID, at now: Instant) {
-        watches.update(connection) { $0.restsUntil = now + Self.interval }
+        watches.update(connection) { $0.pausedUntil = now + Self.interval }
         schedule(connection)
     }
 
@@ -145,7 +156,7 @@ struct PresenceWatches: Sendable {
             guard watch.isNew || !news.isEmpty else { return nil }
             for presence in news { watch.shown[presence.user] = presence.state }
             watch.isNew = false
-            watch.restsUntil = now + Self.interval
+            watch.pausedUntil = now + Self.interval
             return .tell(news)
         } ?? nil
     }

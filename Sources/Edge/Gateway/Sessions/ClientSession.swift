@@ -17,9 +17,11 @@ struct ClientSession: Sendable {
     enum Push: Hashable, Sendable {
         /// `tail` is the encoded frame after its fields `op` and `push`, which all receivers share.
         case entry(chat: ChatID, seq: SequenceNumber, tail: Bytes)
-        /// An edit, or an entry that expires. `PushedEntry` says when its text becomes outdated.
+        /// Like `entry`, for an edit or an entry that expires. `PushedEntry` says which message's
+        /// text it carries and when that expires, so that a gap can replace an outdated push.
         /// Indirect, so that pushes stay small.
         indirect case described(chat: ChatID, seq: SequenceNumber, tail: Bytes, PushedEntry)
+        /// Tells the client to fetch the chat's entries up to `head`.
         case gap(chat: ChatID, head: SequenceNumber)
         /// Indirect, since sessions keep many pushes and nearly all are entries.
         indirect case change(UserChange)
@@ -32,7 +34,9 @@ struct ClientSession: Sendable {
             .change(.chat(ConversationChange(chat: chat, change: .removed)))
         }
 
-        /// - Parameter threadRead: how far the user has now read all threads, if that has changed.
+        /// - Parameters:
+        ///   - threadRead: how far the user has now read all threads, if that has changed.
+        ///   - left: what is still unread.
         static func read(
             _ chat: ChatID, through seq: SequenceNumber, threadRead: SequenceNumber? = nil,
             left: UnreadCounts? = nil
@@ -52,20 +56,25 @@ struct ClientSession: Sendable {
 
     let id: ClientSessionID
     let identity: Identity
-    /// The sequence number of the announcement that tells the other nodes of this user.
+    /// A node announces to the other nodes which users are connected to it, and numbers these
+    /// announcements. This is the number of the one for this session's user.
     let change: UInt64
-    /// Whether the session gets pushes yet. Until the other nodes know of the user, their streams
-    /// may leave out some of the user's entries.
+    /// Whether the session gets pushes yet. Until the other nodes have acknowledged that
+    /// announcement, they may leave some of the user's entries out of what they stream to this
+    /// node.
     private(set) var isReceiving = false
+    /// The pushes that were sent and are not acknowledged yet.
     private(set) var sent = SentPushes()
     private var queue: [Push] = []
+    /// The index of the first push in `queue` that is not sent yet.
     private var front = 0
     private var queuedBytes = 0
     /// The bytes of entries in the queue, by chat.
     private var entryBytes: SortedMap<ChatID, Int> = SortedMap()
-    /// The heads of gaps in the queue, by chat.
+    /// For each chat with a gap in the queue, the last `seq` that the gap covers.
     private var gaps: SortedMap<ChatID, SequenceNumber> = SortedMap()
 
+    /// The size that is counted for a gap or a change, and for the start of an entry's frame.
     private static let smallPushBytes = 96
 
     init(_ id: ClientSessionID, of identity: Identity, change: UInt64) {
@@ -113,7 +122,8 @@ struct ClientSession: Sendable {
         }
     }
 
-    /// Replaces the pushes with these texts by gaps. Returns how many waiting entries collapsed.
+    /// Replaces the pushes with these edited or deleted texts by gaps. Returns how many waiting
+    /// entries collapsed.
     mutating func withdraw(_ texts: OutdatedTexts) -> Int {
         sent.withdraw(texts)
         guard entryBytes[texts.chat] != nil,
@@ -127,6 +137,8 @@ struct ClientSession: Sendable {
         queuedBytes += Self.size(of: new)
     }
 
+    /// Replaces the chat's waiting entries by one gap, and returns how many they were. The gap
+    /// reaches to `head` or to the last of them, whichever is later.
     private mutating func enqueueGap(chat: ChatID, head: SequenceNumber) -> Int {
         let collapsed = removeEntries(of: chat)
         if gaps.update(chat, { $0 = max($0, max(head, collapsed.head)) }) == nil {

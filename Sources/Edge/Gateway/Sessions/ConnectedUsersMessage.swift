@@ -2,11 +2,13 @@ public import Base
 public import ClientOperations
 
 /// A message between the gateways of two nodes. Most tell which users have a session on the sender.
+/// A node numbers the changes of that set, and `change` is such a number.
 ///
 /// These messages use the same connection as the streams of entries. So once a node has
 /// acknowledged a user, all that it streams afterwards includes that user's entries.
 public enum ConnectedUsersMessage: Hashable, Sendable {
-    /// All users of the sender, as of its change number `change`. The first message on each link.
+    /// All users with a session on the sender, as of `change`. The `suspended` ones have lost their
+    /// socket, and may still resume the session. This is the first message on each link.
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
@@ -18,11 +20,12 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case frame(Bytes, to: [UserID])
     /// A user's sessions on the sender have lost their last socket, or have one again.
     case socket(of: UserID, isOpen: Bool)
-    /// Ask the devices of these users whether they are there.
+    /// Ping the devices of these users, to find out who is using the app and needs no push
+    /// notification.
     case probe([UserID])
-    /// A device of this user has answered.
+    /// A device of this user has answered the ping of a `probe`.
     case present(UserID)
-    /// A client's request for a polled session of the receiver.
+    /// A client's request for a long-polling session of the receiver.
     case poll(RequestID, PollRequest)
     /// The status and the body of the answer to `poll`.
     case polled(RequestID, status: UInt16, Bytes)

@@ -11,7 +11,8 @@ struct SessionTable: Sendable {
     private var sessions = SlotTable<ConnectionID, ClientSession>()
     /// The sessions of each user, ascending.
     private var connectionsByUser = HashTable<UserID, [ConnectionID]>()
-    /// Sessions that receive nothing yet, in the order in which other nodes were told of them. Some
+    /// New sessions that receive no entries yet, the oldest first. They wait until the other nodes
+    /// know that their user is connected here, and this node gets the streams of new entries. Some
     /// may have closed.
     var waiting: [ConnectionID] = []
     /// When the sessions without a connection end.
@@ -29,9 +30,10 @@ struct SessionTable: Sendable {
         sessions.update(connection) { $0.takeNumber(for: push) } ?? nil
     }
 
-    /// The push for an entry.
+    /// Makes the push for an entry. A push is a numbered frame that a session gets without a
+    /// request.
     ///
-    /// - Parameter receiver: nil if several sessions may get it.
+    /// - Parameter receiver: the only session that gets the push; nil if several may.
     mutating func encode(
         _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
     ) -> ClientSession.Push {
@@ -40,11 +42,13 @@ struct SessionTable: Sendable {
         guard entry.kind == .edit || expires != nil else {
             return .entry(chat: chat, seq: entry.seq, tail: tail)
         }
+        // The text may become outdated before the client has it. The description lets the session
+        // replace the push by a `gap` then.
         let text = PushedEntry(chat: chat, seq: entry.seq, message: entry.message, expires: expires)
         return .described(chat: chat, seq: entry.seq, tail: tail, text)
     }
 
-    /// The encoded entry, which all receivers share.
+    /// The encoded frame after its number. All receivers share these bytes.
     private mutating func tail(
         of entry: ChatEntry, chat: ChatID, onlyFor receiver: ConnectionID?
     ) -> Bytes {
@@ -55,11 +59,14 @@ struct SessionTable: Sendable {
         return EntryFrame.pushedTail(of: entry, chat: chat)
     }
 
+    /// Copies the bytes out of `scratch`. A sole receiver makes the copy itself, because its pushes
+    /// can share one allocation.
     private mutating func copy(_ bytes: Bytes, for receiver: ConnectionID?) -> Bytes {
         guard let receiver else { return bytes.detached() }
         return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()
     }
 
+    /// Whether the user has a session here, even a suspended one.
     func isPresent(_ user: UserID) -> Bool { connectionsByUser[user] != nil }
 
     /// Every session of `user`, ascending.

@@ -6,12 +6,15 @@ import Settings
 // Ends the sessions that a recovery of a replica group makes invalid: their clients may have data
 // that the group has lost, or tokens that are now void.
 extension GatewayInstance {
-    /// The node has learned of a recovery of the group. From now on a revocation from that group
-    /// replaces the user's earlier one, even if its log index is lower.
+    /// The node has learned of a recovery of the group, whose log indexes may have gone back. Of
+    /// each user's revocations, the node keeps only the one with the highest log index. So it now
+    /// forgets the indexes of the known revocations. These stay in force, but any new one replaces
+    /// them.
     public mutating func eraBegan(in group: ReplicaGroupID) {
         // `gaps` knows each membership group's partitions, and returns nil for a message group.
-        // `doubt` keeps the known revocations in force, but forgets their log indexes.
-        if let partitions = gaps.accountPartitions(of: group) { logIns.revoked.doubt(partitions) }
+        if let partitions = gaps.accountPartitions(of: group) {
+            logIns.revoked.forgetIndexes(partitions)
+        }
     }
 
     /// A replica group goes on after a recovery, in which it may have lost entries that clients
@@ -27,6 +30,7 @@ extension GatewayInstance {
         for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
             endSession(on: connection, .restart, after: nil)
         }
+        // Check again who may see the presence of these users.
         if let partitions { presence.checkWatches(for: partitions, in: sessions) }
         end(&directives)
     }

@@ -7,6 +7,7 @@ import MessageWire
 import Settings
 
 /// How far each replica group's stream has come, and what this node's users may have missed of it.
+/// A *stream* is the feed of committed changes that a group's leader sends to this node.
 ///
 /// A stream can break, or leave out a user who has only just connected. A client must never miss an
 /// entry without being told. So this type asks the group which of the user's chats have changed,
@@ -23,13 +24,16 @@ struct StreamGaps: Sendable {
     /// What to do with the user's sessions after an answer.
     enum Directive: Sendable {
         case push([ClientSession.Push])
-        /// The group no longer knows what is missing. The next `sync` begins anew.
+        /// The group no longer knows what the user has missed, so the clients must reconnect and
+        /// load everything again.
         case closeSockets
     }
 
-    /// A user who was welcomed before all nodes knew of the session.
+    /// A user who got the frame `welcome` before all nodes knew of the session.
     private struct UncertainUser: Sendable {
         let user: UserID
+        /// This node announces its new sessions to the other nodes, and numbers these changes. This
+        /// is the number of the change that names the user.
         let change: UInt64
         /// For each stream that may leave the user out, how far it had come at `welcome`.
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
@@ -45,10 +49,12 @@ struct StreamGaps: Sendable {
     private var publishers = HashTable<ReplicaGroupID, NodeID>()
     /// Ascending by `change`.
     private var uncertain: [UncertainUser] = []
-    /// For each of these users, the last entry that was pushed of each chat.
+    /// For each user in `uncertain`, the last entry that was pushed of each chat.
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
+    /// The users whose home node is gone, and whose message groups must be looked up: see
+    /// `homeLost`.
     var lostHomes = LostHomes()
 
     /// Whether each message group has begun to stream.
@@ -63,7 +69,7 @@ struct StreamGaps: Sendable {
         hasMessageStreams = groups.areAllMessageGroups(among: streams)
     }
 
-    /// Whether each group that streams for the user has begun to.
+    /// Whether all groups that stream for the user have begun their streams.
     func hasStreams(for user: UserID) -> Bool {
         hasMessageStreams && groups.accountsGroup(of: user).map { streams[$0] != nil } ?? true
     }
@@ -79,12 +85,13 @@ struct StreamGaps: Sendable {
 
     var areAccountsSplit: Bool { groups.areAccountsSplit }
 
-    /// Nil unless it is a membership group that streams.
+    /// The partitions of accounts that the group stores. Nil unless it is a membership group that
+    /// streams.
     func accountPartitions(of group: ReplicaGroupID) -> PartitionRange? {
         groups.accountPartitions(of: group)
     }
 
-    /// Returns true if the group's stream begins with this.
+    /// Records how far the group's stream has come. Returns true if the stream has just begun.
     mutating func streamed(_ group: ReplicaGroupID, through index: LogIndex) -> Bool {
         guard streams.update(group, { $0 = index }) == nil else { return false }
         streams[group] = index
@@ -94,10 +101,10 @@ struct StreamGaps: Sendable {
 
     mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) { publishers[group] = peer }
 
-    // MARK: - Groups that end
+    // MARK: - Splits
 
     /// A group was split. The successors continue its log indexes, so they take over its stream's
-    /// position and the open questions of its users.
+    /// position and the unanswered questions about its users.
     mutating func succeeded(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
         if let index = streams[parent] {
             for group in successors where streams[group] == nil { streams[group] = index }
@@ -116,7 +123,7 @@ struct StreamGaps: Sendable {
     /// stream.
     mutating func follow(_ messageGroups: [ReplicaGroupID]) {
         let fresh = messageGroups.filter { streams[$0] == nil }
-        groups.name(messageGroups)
+        groups.setMessageGroups(messageGroups)
         for group in streams.keys where !isMembershipGroup(group) && !messageGroups.contains(group)
         {
             replace(group, by: fresh.isEmpty ? messageGroups : fresh)
@@ -132,15 +139,15 @@ struct StreamGaps: Sendable {
         countStreams()
     }
 
-    /// `group` may have been split since a list or an `UncertainUser` named it. Its successors are
-    /// asked then.
+    /// `group` may have been split since a chat list or an `UncertainUser` named it. Its successors
+    /// are asked then.
     private mutating func addMissed(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
         for serving in groups.serving(for: group) where groups.concerns(serving, user) {
             missed.add(user, of: serving, since: since)
         }
     }
 
-    // MARK: - Causes
+    // MARK: - Why a user may miss entries
 
     /// The stream of a group could not continue after `index`.
     mutating func interrupted(
@@ -182,12 +189,12 @@ struct StreamGaps: Sendable {
     /// user.
     mutating func beginUncertain(_ user: UserID, until change: UInt64, _ connected: ConnectedUsers)
     {
-        let doubtful = streams.filter { group, _ in
+        let affected = streams.filter { group, _ in
             publishers[group].map { !connected.isKnown(change, to: $0) } ?? true
         }
         uncertainHeads[user] = (change, [:])
         let place = uncertain.firstIndex { change < $0.change } ?? uncertain.count
-        uncertain.insert(UncertainUser(user: user, change: change, positions: doubtful), at: place)
+        uncertain.insert(UncertainUser(user: user, change: change, positions: affected), at: place)
     }
 
     /// All linked nodes have acknowledged the changes up to `known`.
@@ -217,14 +224,18 @@ struct StreamGaps: Sendable {
         return .gap(chat: chat, head: SequenceNumber(seq.rawValue - 1))
     }
 
+    /// The stream has brought the user's removal from the chat. This method and the next two record
+    /// such news, so that a group's answer, which may be older, does not overwrite it.
     mutating func recordRemoval(of user: UserID, from chat: ChatID, in group: ReplicaGroupID) {
         _ = missed.isFirstEntry(of: chat, in: group, for: user)
     }
 
+    /// The stream has brought the user's own read position.
     mutating func recordMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
         if !missed.isEmpty { missed.recordMark(of: user, in: chat, of: group) }
     }
 
+    /// The membership group's stream has brought an update.
     mutating func record(_ update: UserUpdate, of user: UserID) {
         guard !missed.isEmpty, let accounts = groups.accountsGroup(of: user) else { return }
         missed.recordUpdate(update.subject, of: user, in: accounts)
@@ -236,8 +247,8 @@ struct StreamGaps: Sendable {
     mutating func nextQuestion(for sessions: SessionTable, at now: Instant) -> Question? {
         while let query = missed.next(at: now) {
             let (user, group) = (query.user, query.group)
-            let isOwn = isMembershipGroup(group)
-            if isPlanted(.ownChangesForgotten), isOwn {
+            let isMembership = isMembershipGroup(group)
+            if isPlanted(.ownChangesForgotten), isMembership {
                 missed.finish(user, of: group)
                 continue
             }
@@ -246,7 +257,7 @@ struct StreamGaps: Sendable {
                 continue
             }
             let request: ClusterRequest =
-                isOwn
+                isMembership
                 ? .lookUp(.updates(of: user, since: query.since))
                 : .groupQuery(.updates(user: user, since: query.since, after: query.after), group)
             return Question(request: request, user: user, group: group)
@@ -257,20 +268,22 @@ struct StreamGaps: Sendable {
     mutating func answered(
         _ answer: ClusterResponse, for user: UserID, in group: ReplicaGroupID, at now: Instant
     ) -> Directive {
-        let isOwn = isMembershipGroup(group)
+        let isMembership = isMembershipGroup(group)
         switch answer {
-        case .page(.updates(let updates, let isDone)) where !isOwn:
+        case .page(.updates(let updates, let isDone)) where !isMembership:
             let unknown = missed.answered(user, of: group, updates, isDone: isDone)
             return .push(unknown.flatMap(Self.pushes))
-        case .found(.updates(let list)) where isOwn:
+        case .found(.updates(let list)) where isMembership:
             guard list.isComplete else {
                 missed.finish(user, of: group)
                 return .closeSockets
             }
             let unknown = missed.answered(user, of: group, list.updates)
             return .push(unknown.compactMap(UserChange.init).map { .change($0) })
-        case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
-        case .failed(.groupEnded) where !isOwn && groups.messageGroups?.contains(group) == false:
+        case .page(.refused) where !isMembership, .found where isMembership:
+            missed.finish(user, of: group)
+        case .failed(.groupEnded)
+        where !isMembership && groups.messageGroups?.contains(group) == false:
             // The group was split and has never streamed here, so any group may be its successor.
             missed.pass(group, to: groups.messageGroups ?? [], where: groups.concerns)
         case .page, .list, .found, .failed, .membership, .message, .treeIndex:

@@ -40,16 +40,19 @@ struct ShowUserView: AdminOperation {
     }
 }
 
-/// A page of the entries that a user has added. The pages go through all message groups.
+/// Returns one page of the entries that a user has written, for an export of the user's data. The
+/// pages go through all message groups.
 struct ListUserEntries: AdminOperation {
     static let route = AdminRoutes.userEntries
     private let input: EntriesQuery
-    /// The group that was asked. The map may change before it answers.
+    /// The group that was asked, with its partitions. A split may change the map from partitions to
+    /// groups before it answers.
     private var asked: GroupShare?
 
     init(input: EntriesQuery) { self.input = input }
 
-    /// An export changes nothing, but the audit log must show who has read a user's data.
+    /// An export changes nothing, but the audit log must show who has read a user's data. Only the
+    /// first page is recorded.
     var change: AuditedChange.Request? {
         input.cursor == nil ? .export(input.user) : nil
     }
@@ -70,6 +73,8 @@ struct ListUserEntries: AdminOperation {
             }
             let query = MessageQuery.authored(AuthoredEntries(of: input.user, after: place))
             return .ask(.groupQuery(query, share.group))
+        // This node has not heard of a split yet. Either its map still names the group that was
+        // just asked and has ended, or the cursor comes from a node with a newer map (`ahead`).
         case .within, .ahead:
             return .respond(.refusal(503, "not_ready", "a group was just split: ask again"))
         }
@@ -89,7 +94,7 @@ struct ListUserEntries: AdminOperation {
             let entries = page.entries.map { String(decoding: $0.document.array, as: UTF8.self) }
             return [respond(EntriesPage(entries, next: next))]
         case .page(.refused(.unreadable)):
-            let message = "a run of \(group) cannot be read: see \"clusterctl storage\""
+            let message = "a history file of \(group) cannot be read: see \"clusterctl storage\""
             return [.respond(.refusal(503, EntriesPage.unreadableCode, message))]
         default: return nil
         }

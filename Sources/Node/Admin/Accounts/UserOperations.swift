@@ -8,6 +8,10 @@ import MembershipWire
 import MessageWire
 import Placement
 
+// The operator's calls about one account. `start` returns a call's first request to a replica
+// group, such as a query (`lookUp`) or a command (`decide`). `next` gets each response, and returns
+// nil for a failure or an unexpected answer, which the node then reports.
+
 extension AdminOperations {
     /// Accounts, their devices and tokens.
     public static let users: [ServedRoute] = [
@@ -49,6 +53,7 @@ struct ShowUser: AdminOperation {
         status?.data = account.app.data?.json
         status?.access = AccessSummary(account)
         // Ask the leader for the chats, because this node may have no replica of the user's group.
+        // Only their number is needed, so ask for the changes since the highest possible index.
         return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
     }
 }
@@ -72,8 +77,8 @@ struct ListDevices: AdminOperation {
 }
 
 /// Changes an account: disables it, resets its password, revokes its devices and so on. An erasure
-/// repeats its command until the user has left all group chats, and then goes on in each message
-/// group.
+/// repeats its command until the user has left all group chats, and then tells each message group
+/// to erase the user's texts.
 struct ChangeUser: AdminOperation {
     static let route = AdminRoutes.changeUser
     let input: ChangeOf<UserReference, AccountChange>
@@ -94,10 +99,13 @@ struct ChangeUser: AdminOperation {
     {
         if case .found(.account(let account)) = response {
             user = account.user
+            // An account that an identity provider (an issuer) has created gets no password.
             if input.body.action == .resetPassword, account.belongsToIssuer {
                 return account.resetObstacle.map { [.refusing($0)] }
             }
         }
+        // If there is nothing to revoke, an earlier attempt may have revoked it. So refuse only
+        // when all nodes know of the revocations so far.
         let isNotFound: Bool =
             response == .found(.refused(.notFound)) || response == .membership(.refused(.notFound))
         if isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
@@ -171,6 +179,9 @@ struct ImportUser: AdminOperation {
     }
 }
 
+/// Issues an access token for a new device of an account, without its password. It finds the
+/// account, creates the device, and reads the *token epoch*. That is a number which each token's
+/// signature covers, so that changing it invalidates all tokens.
 struct IssueToken: AdminOperation {
     static let route = AdminRoutes.issueToken
     let input: TokenRequest
@@ -224,7 +235,8 @@ struct IssueToken: AdminOperation {
         return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
-    /// A token's signature covers the token epoch, of which each membership group has its own.
+    /// Asks for the group's token epoch. Each membership group has its own, and reports it with its
+    /// revocations. None of those is needed, so this asks for those after the highest index.
     private mutating func askEpoch(of group: ReplicaGroupID) -> AdminDirective {
         asked = group
         return .ask(.lookUpIn(.revocations(after: LogIndex(.max)), group))

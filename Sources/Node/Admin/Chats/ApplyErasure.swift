@@ -6,7 +6,7 @@ import MembershipWire
 import MessageWire
 
 /// Erases again what a restore from a backup has brought back, with the same commands as the
-/// original erasure.
+/// original erasure. An erasure here is any deleted chat, account or message, or an erased user.
 struct ApplyErasure: AdminOperation {
     static let route = AdminRoutes.applyErasure
     let input: ErasureOrder
@@ -17,6 +17,7 @@ struct ApplyErasure: AdminOperation {
         case .deletedAccount(let user): return [.run(RemoveAccount(user, by: .delete, for: input))]
         case .erasedUser(let user): return [.run(RemoveAccount(user, by: .erase, for: input))]
         case .deletedMessage(let chat, let seq, let time):
+            // A deletion needs a `client_id`. The chat and `seq` stand in for its random bits.
             let id = ClientMessageID(time: node.agreedTime, random: (chat.rawValue, seq.rawValue))
             let deletion = DeleteMessage(
                 chat: chat, seq: seq, notAfter: time, id: id, isDryRun: input.isDryRun)
@@ -64,9 +65,12 @@ private struct RemoveAccount: AdminSteps {
             name = account.name
             if account.isDeleted, removal == .delete { return [.result(.unchanged)] }
             return [isDryRun ? .result(.pending, name) : remove]
+        // The command has done only a part of its work, and must be sent again.
         case .membership(.unfinished): return [remove]
         // An earlier attempt has already deleted the account.
         case .membership(.refused(.notFound)): return [.result(.unchanged)]
+        // The account is removed, which has revoked its tokens. An erasure must also reach the
+        // message groups, which have the user's texts.
         case .membership(.revoked) where removal == .erase:
             let last = ShowResult(result: ErasureResult(.applied, name))
             return [.run(TellEveryGroup(.erase(user), as: audited, then: last))]
@@ -81,6 +85,8 @@ private struct RemoveAccount: AdminSteps {
 private struct DeleteMessage: AdminSteps {
     let chat: ChatID
     let seq: SequenceNumber
+    /// The latest time at which the message can have been written. After a restore, a newer message
+    /// can have the same `seq`, and must stay.
     let notAfter: WallTime
     let id: ClientMessageID
     let isDryRun: Bool
@@ -109,7 +115,7 @@ private struct DeleteMessage: AdminSteps {
             .message(.refused(.targetMissing)):
             return [tryNextDeleter()]
         case .page(.refused(.unreadable)), .message(.refused(.unreadable)):
-            return [.result(.failed, "no replica has an intact run with this message")]
+            return [.result(.failed, "no replica has an intact history file with this message")]
         default: return nil
         }
     }
@@ -132,6 +138,7 @@ private struct DeleteMessage: AdminSteps {
             chat: chat, sender: deleters.removeFirst(), clientID: id,
             body: MessageBody(text: Bytes()))
         post.extras = MessageExtras(amendment: Amendment(.delete, of: seq))
+        // With a key's name set, the chat treats the deletion as that of a server key.
         post.extras?.key = "erasures"
         return .ask(.command(.post(post), chat: chat))
     }

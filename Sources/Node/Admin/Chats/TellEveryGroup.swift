@@ -6,9 +6,12 @@ import Placement
 /// Sends a command to one message group after the other. The command must be idempotent, so that an
 /// operator who gets an error can ask again. If a group was split, its successors get the command.
 public struct TellEveryGroup: AdminSteps {
+    /// What the audit log records of the request.
     public let change: AuditedChange.Request?
     private let command: MessageCommand
+    /// The steps that take the operator's request over when all groups have the command.
     private let last: any AdminSteps
+    /// The groups that have yet to get the command.
     private var left: [ReplicaGroupID] = []
     private var asked: [ReplicaGroupID] = []
 
@@ -30,6 +33,7 @@ public struct TellEveryGroup: AdminSteps {
             left = groups.filter { !asked.contains($0) }
             return tellNext()
         }
+        // `marked` is a group's reply to such a command when it has succeeded.
         return response == .message(.marked) ? tellNext() : nil
     }
 

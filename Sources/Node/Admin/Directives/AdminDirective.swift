@@ -4,39 +4,45 @@ import ChatTypes
 import ClusterRequests
 import ZooKeeperWire
 
-/// What an operation wants done, in array order.
+/// What an operation wants the node to do, in the order of the array that it returns. An operation
+/// (`AdminSteps`) is the small state machine that serves one request of an operator. To *resume* an
+/// operation, the node sets its `result` and calls its `start` again.
 public enum AdminDirective: Sendable {
     case respond(AdminAnswer)
-    /// The operation's `next` gets the response.
+    /// Sends a request to a replica group. The operation's `next` gets the response.
     case ask(ClusterRequest)
-    /// Nobody waits for the response.
+    /// Sends a request to a replica group. Nobody waits for the response.
     case tell(ClusterRequest)
     /// Records in the audit log that the operation's `change` is done.
     case audit
+    /// Like `audit`, with the given result.
     case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
-    /// Other steps take the request over.
+    /// Another operation takes the request over.
     case run(any AdminSteps)
     /// Like `run`, but a moment later, when a follower has learned of the latest commits.
     case runSoon(any AdminSteps)
-    /// The steps start again with the reports of all nodes.
+    /// Asks all nodes for their status reports, and resumes the operation with those.
     case survey(any ResumedSteps)
-    /// The steps start again when the coordination tree has accepted or refused this transaction.
+    /// Sends this transaction to the coordination tree, and resumes the operation with the outcome.
     case write([MultiOperation], any ResumedSteps)
-    /// The steps start again with the bucket's answer.
+    /// Sends a request to the S3 bucket at this address, and resumes the operation with its answer.
     case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
-    /// Remembers these digests of the groups' states for later reports.
+    /// Remembers the digests (hashes) of these groups' states for later status reports.
     case keepDigests([GroupStatus])
     /// Remembers what this readiness probe has found, for later probes.
     case keepReadiness(ReplicaReadiness)
 
     // For the following directives, a component of the node sends the response.
 
-    /// Responds with this node's status report. The monitor records the symptoms in it.
+    /// Responds with this node's status report. The node's monitor also records the signs of
+    /// trouble in it.
     case report
     case issueToken(UserID, DeviceID, TokenEpoch)
+    /// Responds with a view of the whole cluster, such as its problems, which it gathers from all
+    /// nodes.
     case gather(MonitorRequest)
     /// Responds with the page of metrics.
     case scrape
@@ -45,7 +51,9 @@ public enum AdminDirective: Sendable {
     case changeSetting(SettingsStatus.Setting)
     case finishUpgrade(UpgradeOrder)
     case backup(BackupRequest)
+    /// Responds with this node's copy of an attachment part.
     case readFile(of: AttachmentPart)
+    /// Takes a step in rebuilding a replica group that has lost all its replicas.
     case rebuild(RebuildStep)
     case testPush(PushTest)
     case testMail(to: EmailAddress)
@@ -61,6 +69,8 @@ public enum AdminDirective: Sendable {
         .refuse(409, AdminError(code: "not_allowed", message: reason))
     }
 
+    /// Whether the directive is still carried out if the operator has disconnected while the
+    /// operation waited for a replica group. That keeps the audit log complete.
     public var isAudited: Bool {
         if case .audit = self { true } else if case .refuse = self { true } else { false }
     }

@@ -3,11 +3,12 @@ import MembershipWire
 import PushWire
 import Settings
 
-/// A test notification for each of a user's devices.
+/// An operator's test of push notifications: one notification for each of a user's devices.
 public struct PushTest: Sendable {
+    /// The part of the test that concerns one device.
     struct Trial: Sendable {
         let device: PushDevice
-        /// Nil if the node does not send to this token.
+        /// The notification. Nil if this node does not itself send to the device's push service.
         let notice: PushNotice?
         fileprivate(set) var answer: PushAnswer?
     }
@@ -32,8 +33,8 @@ public struct PushTest: Sendable {
 }
 
 /// The push tests that wait for push services. They bypass the queues and back-offs of ordinary
-/// notifications, so that an operator sees the effect of a repair at once. A worker answers every
-/// notification, so every test ends.
+/// notifications, so that an operator sees at once whether a corrected setting works. A worker
+/// answers every notification, so every test ends.
 public struct PushTests: Sendable {
     /// Identifies one notification of a test.
     public struct Key: Sendable {

@@ -4,7 +4,7 @@ import ChatTypes
 import Gateway
 import Settings
 
-/// Sends one mail. `ReportMailTest` responds when the mail server has answered.
+/// Sends an operator's test mail. `ReportMailTest` responds when the mail server has answered.
 struct TestMail: AdminOperation {
     static let route = AdminRoutes.testMail
     let input: MailTestRequest
@@ -31,6 +31,7 @@ public enum MailTest: Sendable {
     case running
     case ended(DeliveryFailure?, for: ConnectionID)
 
+    /// Whether the node has something to do: to send the mail, or to respond to the operator.
     @usableFromInline var hasWork: Bool { if case .running = self { false } else { true } }
 }
 

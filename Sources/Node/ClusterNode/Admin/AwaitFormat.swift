@@ -2,10 +2,12 @@ import Admin
 import AdminWire
 import Base
 
-/// Refuses an operation while the cluster waits for its upgrade. A node that has just started does
-/// not know the format yet, so there the operation first waits for the tables.
+/// Refuses an admin operation while the cluster waits for its upgrade, because its format is too
+/// old for this program to serve (`isServed` is false). A node that has just started does not know
+/// the format yet, so there the operation first waits for the tables.
 struct AwaitFormat: AdminSteps {
-    /// Shorter than the 5 s after which `clusterctl` gives up, so that it learns of the refusal.
+    /// The longest wait for the tables. It is shorter than the 5 s after which `clusterctl` gives
+    /// up, so that `clusterctl` gets the refusal.
     private static let waitMaximum: Duration = .seconds(3)
 
     private let operation: any AdminSteps
@@ -17,6 +19,7 @@ struct AwaitFormat: AdminSteps {
         if node.tables.isServed { return [.run(operation)] }
         let end: Instant = deadline ?? moment.monotonic + Self.waitMaximum
         deadline = end
+        // Wait for the tables, unless the node knows that the format is too old (`upgradeAdvice`).
         if node.upgradeAdvice == nil, moment.monotonic < end { return [.runSoon(self)] }
         let message: String = node.upgradeAdvice ?? "this node has not read all tables yet"
         return [.respond(.refusal(503, "not_ready", message))]

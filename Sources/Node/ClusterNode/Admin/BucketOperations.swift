@@ -12,7 +12,8 @@ import Placement
 import Settings
 
 extension AdminOperations {
-    /// The bucket for old attachments. Each operation may be interrupted and repeated.
+    /// The routes about the S3 bucket for old attachments. Each operation may be interrupted and
+    /// repeated.
     static let bucket: [ServedRoute] = [
         .passing(AdminRoutes.bucket) { input, _ in
             [.run(SurveyBucket(to: .show, dueBy: input.dueBy))]
@@ -25,6 +26,10 @@ extension AdminOperations {
 
 /// Tests whether this node can reach the bucket with its own access key. The key must be able to
 /// delete, or erased files would stay in the bucket.
+///
+/// `start` runs again with each answer of the bucket. It first reads the object `owner`, which
+/// names the cluster that owns the bucket's prefix. Unless that is another cluster, it then tries a
+/// deletion.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
     /// Nothing ever writes this object, so its deletion loses nothing.
@@ -32,7 +37,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
 
     let input: BucketOrder
     var result: AwaitedResult?
-    /// Nil until the owner has been read.
+    /// What the test has found so far. Nil until the object `owner` has been read.
     private var access: BucketAccess?
 
     init(input: BucketOrder) { self.input = input }
@@ -44,6 +49,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
         if case .failure = found { return [AdminDirective(failing: found)] }
         if var access {
             access.isVersioned = access.isVersioned || lifecycle.isVersioned
+            // Also report the attachment parts whose objects this node has found missing or wrong.
             let probed = node.bucketMaintenance.read { $0.reports }.map(\.failedPart)
             access.failedParts = (probed + [node.history.partLostByBucket]).compactMap(\.self)
             return [respond(access)]
@@ -61,6 +67,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
 /// Asks one message group after the other about its bucket, and then shows the result or turns the
 /// bucket on or off.
 private struct SurveyBucket: AdminSteps {
+    /// What to do once all groups have answered.
     enum Aim {
         case show
         case turnOn(BucketOrder)
@@ -68,8 +75,10 @@ private struct SurveyBucket: AdminSteps {
     }
 
     private let aim: Aim
+    /// Attachments from before this time are old enough to move to the bucket.
     private var dueBy: WallTime?
     private var groups: [ReplicaGroupID] = []
+    /// The answers so far, in the order of `groups`.
     private var found: [BucketStatus.Group] = []
 
     init(to aim: Aim, dueBy: WallTime? = nil) { (self.aim, self.dueBy) = (aim, dueBy) }
@@ -123,8 +132,8 @@ private struct SurveyBucket: AdminSteps {
     }
 
     /// A refusal if some voter has no room for the attachments that it must fetch back from the
-    /// bucket. Groups that are already leaving do not count: an earlier order has found room for
-    /// them, and their files may have taken it by now.
+    /// bucket. Groups that are already leaving the bucket do not count: an earlier `bucket off` has
+    /// found room for them, and their files may have taken it by now.
     private func lackOfRoom(on node: borrowing NodeInstance) -> AdminDirective? {
         var needed = SortedMap<NodeID, UInt64>()
         for group in found where !group.isLeaving {
@@ -147,8 +156,9 @@ private struct SurveyBucket: AdminSteps {
 }
 
 extension AdminDirective {
-    /// Sends a bucket command to all message groups. Every order visits them in the same sequence.
-    /// So if two orders name different addresses, the later one fails at the first group.
+    /// Sends a bucket command to all message groups, always in the same sequence. So if two
+    /// operators turn the bucket on with different addresses, the later call fails at the first
+    /// group.
     static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
         .run(
             TellEveryGroup(

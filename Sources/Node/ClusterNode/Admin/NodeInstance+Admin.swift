@@ -8,8 +8,11 @@ import HistoryStorage
 import Monitoring
 import NodeReplicas
 
-/// What the operations of the admin port want from the rest of the node.
+/// Runs the operations of the admin port, and carries out their directives. An operation consists
+/// of *steps* (`AdminSteps`), which return directives and go on when a response arrives.
 extension NodeInstance {
+    /// Sends the waiting responses, starts the work that operations have asked for, and starts the
+    /// next operation.
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
         var output: [AdminServer.Directive] = []
@@ -29,7 +32,8 @@ extension NodeInstance {
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
         directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
-        // An operation must not begin after its operator has left, perhaps to ask another node.
+        // `AwaitFormat` wraps an operation that has not begun, and may have kept it waiting. The
+        // operation must not begin after its operator has left, perhaps to ask another node.
         if steps is AwaitFormat, !admin.read({ $0.has(connection) }) { return }
         start(steps, for: connection, at: moment)
     }
@@ -46,10 +50,12 @@ extension NodeInstance {
         carryOut(wanted, of: steps, for: connection, at: moment)
     }
 
+    /// Gives a replica group's response to the operation of `connection`, which waits for it.
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
-        // Send the user's security notice about the change, even if the operator has disconnected.
+        // The response to a change of an account can carry a security notice for its user. Send
+        // that notice even if the operator has disconnected.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard let steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
@@ -70,7 +76,8 @@ extension NodeInstance {
         carryOut(kept, of: steps, for: connection, at: moment)
     }
 
-    /// What the steps read. The module `Admin` cannot name the node's type, so its steps get facts.
+    /// The argument through which the steps read the node. Steps of this module get the node
+    /// itself. The module `Admin` cannot name the node's type, so its steps get `AdminFacts`.
     private func view<Steps: AdminSteps>(for steps: Steps, at moment: Moment) -> Steps.Node {
         guard let view = self as? Steps.Node ?? adminFacts(at: moment) as? Steps.Node else {
             unreachable("\(Steps.self) reads neither the node nor its facts")
@@ -99,6 +106,8 @@ extension NodeInstance {
             case .respond(let answer): respond(answer, toOperator: connection)
             case .ask(let request):
                 admin.call { $0.keepWaiting(steps, of: connection) }
+                // A user's chat list is gathered by the code that serves the gateway's lists. The
+                // number `list` leads its result back to this operation.
                 if case .list = request {
                     let list = admin.call { $0.beginList(for: connection) }
                     submit(request, for: .gateway(list), at: moment)
@@ -163,6 +172,7 @@ extension NodeInstance {
         carryOutOrder(order, at: moment)
     }
 
+    /// Records an operator's change for the audit log.
     private mutating func record(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
         if let change { observations.append(.audit(AuditedChange(change, result))) }
     }
@@ -197,7 +207,9 @@ extension NodeInstance {
         history.isMergingPaused = backup.isOpen
     }
 
-    /// Gives the response to its caller, as soon as no backup holds it.
+    /// Gives a response about an attachment to the client's call or the clean-up (sweep) that waits
+    /// for it. While a backup captures the groups' states, the response is held back until the
+    /// capture is over: see `BackupSource`.
     mutating func passOn(_ response: BackupSource.HeldResponse, at moment: Moment) {
         if !backup.holds(response) { resume(response, at: moment) }
     }

@@ -15,8 +15,12 @@ extension AdminOperations {
     ]
 }
 
-/// Decides whether the group may be rebuilt, and orders its recovery. `GroupRebuilder` does the
-/// rest. An upload takes time in which a node may return, so all nodes are asked before and after.
+/// Decides whether a group that has lost all its replicas may be rebuilt on this node, from a
+/// backup or empty, and orders its recovery. `GroupRebuilder` does the rest. The operator's tool
+/// sends one request for each step, and `request.rebuild` is the id that these requests share.
+///
+/// The upload of a backup takes time, in which a node with a replica may return. So all nodes are
+/// asked for their reports (`survey`) both before and after the upload.
 struct RebuildGroup: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.rebuildGroup
     private let group: ReplicaGroupID
@@ -48,6 +52,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         .group(group, action: isFromBackup ? "recover from a backup on" : "recover empty on", node)
     }
 
+    /// - Parameter saved: what the backup has of the group; nil if the group begins empty.
     private func begin(
         with saved: SavedGroup?, on node: borrowing NodeInstance, at moment: Moment
     ) -> AdminDirective {
@@ -61,7 +66,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         var runs: [Run] = []
         for file in saved?.runs ?? [] {
             guard let name = FileName(file.name).flatMap(RunName.init) else {
-                return refuse(400, "malformed", "\"\(LogLine.foreign(file.name))\" names no run")
+                let message = "\"\(LogLine.foreign(file.name))\" is not the name of a history file"
+                return refuse(400, "malformed", message)
             }
             runs.append(Run(name, bytes: file.bytes))
         }
@@ -75,13 +81,16 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         return .rebuild(.begin(plan))
     }
 
+    /// Writes the recovery into the coordination tree, and then has the replica installed. It runs
+    /// again after each result that it waits for.
     private mutating func finish(on node: borrowing NodeInstance) -> [AdminDirective] {
         if case .written(let error) = result {
             guard let error else { return [.audit, .rebuild(.install(request.rebuild, era))] }
             let message = "the recovery was not written into the coordination tree (\(error))"
             return [refuse(503, "timeout", message)]
         }
-        guard let saved = node.rebuilder.read({ $0.eraIfReady(request.rebuild, of: group) }) else {
+        guard let savedEra = node.rebuilder.read({ $0.eraIfReady(request.rebuild, of: group) })
+        else {
             return [.rebuild(.poll(request.rebuild))]
         }
         let own = node.plan.node
@@ -89,12 +98,12 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             of: group, on: own, isFromBackup: node.rebuilder.read { $0.isFromBackup })
         guard case .reports(let reports) = result else { return [.survey(self)] }
         if let refusal = refusal(on: node, reports) { return [refusal] }
-        era = max(saved, node.tables.recoveries[group]?.era ?? .first).next(on: own)
+        era = max(savedEra, node.tables.recoveries[group]?.era ?? .first).next(on: own)
         let recovery = GroupRecovery(era: era, node: own).encoded()
         return [.write([node.tables.writing(recovery, to: RookeryPaths.recovery(of: group))], self)]
     }
 
-    /// Nil if the group may be rebuilt here.
+    /// Why the group must not be rebuilt on this node; nil if it may.
     private func refusal(
         on node: borrowing NodeInstance, _ reports: [StatusReport]
     ) -> AdminDirective? {
@@ -138,17 +147,20 @@ struct JudgeBackupOrigin: AdminOperation {
     }
 
     private func origin(by replicas: ReplicaSet) -> BackupOrigin {
+        // `unnamed` stands for the time before timelines had ids, so it proves nothing.
         let named = input.timelines.filter { $0 != .unnamed }
         var origin = BackupOrigin.unknown
         for group in replicas.groups where group != GroupNumbers.coordination {
             guard let timelines = replicas.loggedRules(of: group)?.timelines else { continue }
+            // With index zero, this asks only whether the group has ever been in the timeline.
             if named.contains(where: { timelines.contain(.zero, of: $0, at: .zero) }) {
                 return .thisCluster
             }
-            // A group that was recovered may have begun empty, and so have forgotten its past.
-            let isWhole =
+            // A mismatch counts only if the group remembers all its timelines. A group that was
+            // recovered may have begun empty, and so have forgotten its past.
+            let remembersAll =
                 timelines.current?.era == .first && timelines.count <= Timelines.keptMaximum
-            if isWhole, !named.isEmpty, named.count == input.timelines.count {
+            if remembersAll, !named.isEmpty, named.count == input.timelines.count {
                 origin = .otherCluster
             }
         }

@@ -7,8 +7,9 @@ import ZooKeeperWire
 
 /// What the coordination servers of two nodes tell each other.
 enum CoordinationMessage: Sendable {
-    /// A client's command for the leader, and the one term in which it may reach the log. The
-    /// stream stands for the client's connection, whose commands must reach the log in order.
+    /// A client's command for the leader, and the one term in which it may reach the log (nil for
+    /// any). The stream stands for the client's connection, whose commands must reach the log in
+    /// order.
     case proposal(Bytes, CoordinationStream, Term?)
     /// The receiver's command has failed. The sender now refuses all later commands of that stream
     /// too, because they would reach the log without the failed one.
@@ -19,10 +20,10 @@ enum CoordinationMessage: Sendable {
     /// A client's ZooKeeper request `reconfig`, which changes the voters, for the leader.
     case reconfiguration(ReconfigRequest, for: CoordinationRequester)
     case reconfigurationRefused(CoordinationRequester, ZooKeeperError)
-    /// Tells the leader which sessions are alive.
+    /// Tells the leader which ZooKeeper sessions are alive.
     case touches([CoordinationSessionID])
-    /// After a leadership transfer, tells the new leader which sessions have been silent for their
-    /// whole timeout.
+    /// After a leadership transfer, tells the new leader from which sessions the old one has heard
+    /// nothing in its term, so that the transfer does not restart their timeouts.
     case silentSessions(SilentSessions)
 
     /// The message as it travels between nodes: one section of a frame.
@@ -110,7 +111,7 @@ enum CoordinationMessage: Sendable {
 }
 
 extension CommandFailure {
-    /// The number that stands for it between nodes.
+    /// The number that stands for the failure in messages between nodes.
     fileprivate var code: UInt8 {
         switch self {
         case .noLeader: 1

@@ -12,13 +12,15 @@ import Settings
 import ZooKeeperWire
 
 /// Connects `CoordinationServer` to the rest of the node: passes it events, and carries out its
-/// directives.
+/// directives. That *server* holds the *service*, which speaks ZooKeeper's protocol with clients,
+/// and the node's own ZooKeeper session, which keeps the node registered as running.
 extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        // Check the format on the disk, not that in the tables, so that a restarted node without a
-        // quorum still answers `ruok`.
+        // The node serves no clients while the cluster format is older than `oldestServed`. Check
+        // the format on the disk, not that in the tables, so that a restarted node without a quorum
+        // still answers ZooKeeper's health check `ruok`.
         if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
@@ -49,7 +51,8 @@ extension NodeInstance {
         tablesDidChange(at: moment)
     }
 
-    /// The replica may have applied entries, or follow another leader.
+    /// Updates the service, the tables and the controller, because the replica of the tree may have
+    /// applied entries or may follow another leader.
     mutating func followCoordination(at moment: Moment) {
         switch coordination?.lag(behind: replicas) {
         case .snapshot:
@@ -73,13 +76,18 @@ extension NodeInstance {
         carryOut(directive, at: moment)
     }
 
+    /// On the leader, brings the list of servers in `/zookeeper/config` up to date.
     mutating func publishServers(at moment: Moment) {
         let nodes = tables.nodes
         let directive = coordination?.publishServers(nodes: nodes, replicas: replicas)
         carryOut(directive, at: moment)
     }
 
+    /// Proposes the repairs that are due after a recovery of the coordination group: see
+    /// `RecoveredTree`.
     mutating func repairRecoveredTree(at moment: Moment) {
+        // The recovery may have lost a change to a longer retention of messages. If a group that
+        // this node leads has adopted that retention, write it into the tables again.
         if !isFenced,
             let kept = RecoveredTree.keptRetention(plan, tables: tables, replicas: replicas)
         {
@@ -93,8 +101,9 @@ extension NodeInstance {
         }
     }
 
-    /// The leader asks all nodes without a replica to create one. It adds the first learner that is
-    /// reported and, once that is committed, asks the others again.
+    /// Gives every node a replica of the tree. The leader asks all nodes without one to create it,
+    /// and adds the first new replica as a learner. Raft allows one such change at a time, so the
+    /// leader asks the others again once that is committed.
     mutating func spreadCoordination() {
         let ask = PeerSection(kind: .createReplica, group: GroupNumbers.coordination, body: Bytes())
         let nodes = CoordinationServer.nodesWithoutReplica(
@@ -102,14 +111,15 @@ extension NodeInstance {
         for node in nodes { peers.send(ask, to: node, over: .consensus) }
     }
 
-    /// Adds a replica for which no operator waits.
+    /// Adds a learner that the tables call for, as opposed to one that an operator has ordered.
     mutating func addLearner(_ member: RaftMember, to group: ReplicaGroupID, at moment: Moment) {
         guard replicas.isLeader(of: group), let present = replicas.raft(of: group)?.configuration,
             !present.contains(member),
             group != GroupNumbers.coordination
                 || present.learners.count < CoordinationServer.learnersMaximum(in: storage.format)
         else { return }
-        // Raft refuses while another change is in progress. The next check tries again.
+        // Raft refuses while another change is in progress. The check of all groups, once a second,
+        // tries again.
         _ = change(group, .addLearner(member), at: moment)
     }
 
@@ -119,7 +129,8 @@ extension NodeInstance {
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
         let message = try CoordinationMessage(section, from: node, to: plan.node)
-        // Reads may wait behind the refusal, and must not see entries before their watch events.
+        // The client's reads may be queued behind the refused `reconfig`, and run now. They must
+        // not see applied entries before the client has got the watch events of those entries.
         if case .reconfigurationRefused = message { followCoordination(at: moment) }
         let nodes = tables.nodes
         let directive = coordination?.receive(
@@ -132,7 +143,9 @@ extension NodeInstance {
         recordCoordinationLeader(at: moment)
     }
 
-    /// The log has committed a command, or lost or refused it.
+    /// Takes the result of a proposed command. If the command was lost or refused, its proposer is
+    /// told. A success needs no report, because the client's node sees it when it applies the
+    /// entry.
     mutating func proposalEnded(_ sender: Requester, _ result: RequestResult, at moment: Moment) {
         guard let failure = CommandFailure(result) else { return }
         carryOut(.refuse(Proposer(sender), failure), at: moment)
@@ -144,22 +157,26 @@ extension NodeInstance {
         for report in reports ?? [] { carryOut(report, at: moment) }
     }
 
-    /// The number of client connections whose commands this node refuses. It is zero in a quiet
-    /// cluster.
+    /// The number of client connections whose commands this node refuses because it has refused an
+    /// earlier one, and ZooKeeper promises their order. It returns to zero when the clients' nodes
+    /// have learnt of the refusals.
     package var refusedProposersCount: Int { coordination?.refusedProposersCount ?? 0 }
 
     // MARK: Barriers
 
-    /// Asks the leader for the log index that the reads of this loop iteration have to wait for.
+    /// Asks the leader for a *barrier*: the log index that this node must have applied before it
+    /// answers the reads of this loop iteration. So these reads are not stale.
     mutating func askCoordinationBarrier(at moment: Moment) {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
 
+    /// Tells the leader that the ZooKeeper session is active.
     mutating func touch(_ session: CoordinationSessionID, at moment: Moment) {
         carryOut(coordination?.touch(session, at: moment), at: moment)
     }
 
-    /// See `SessionRenewals`.
+    /// Asks the leader for a read index, whose arrival confirms this node's registration: see
+    /// `SessionRenewals`.
     mutating func renewSession(at moment: Moment) {
         guard coordination?.leadership.term != nil, let epoch = coordination?.leadershipEpoch else {
             return
@@ -174,14 +191,15 @@ extension NodeInstance {
         submit(.treeIndex, for: .barrier(barrier), at: moment)
     }
 
-    /// - Parameter index: nil if no leader has named it.
+    /// - Parameter index: the log index that the barrier's reads wait for; nil if no leader has
+    ///   named one.
     mutating func barrierEnded(
         _ barrier: CoordinationBarrier, _ index: LogIndex?, at moment: Moment
     ) {
         coordination?.barrierEnded(barrier, index: index, machine: replicas.tree, at: moment)
     }
 
-    // MARK: What the service and the server want
+    // MARK: Directives of the service and the server
 
     mutating func carryOutCoordination(at moment: Moment, into directives: inout [NodeDirective]) {
         let taken = coordination?.takeDirectives() ?? []
@@ -189,6 +207,8 @@ extension NodeInstance {
         for directive in taken {
             switch directive {
             case .send(let connection, let bytes):
+                // The node's own session is a client without a socket. If this is its connection,
+                // `own` has the session's directives.
                 if let own = coordination?.sessionReceived(bytes, on: connection, at: now) {
                     coordination?.countRenewals(replicas, at: now)
                     carryOutSession(own, at: moment)
@@ -215,6 +235,7 @@ extension NodeInstance {
                     wanted, nodes: nodes, replicas: replicas, peers: peers)
                 carryOut(next, at: moment)
             case .word(let connection, let word):
+                // One of ZooKeeper's four-letter commands, such as `ruok`.
                 var known = CoordinationVitals(
                     plan: plan, replicas: replicas, peers: peers, uptime: now - vitals.startedAt)
                 known.addFiles(vitals, log: storage.log, history: history, replicas: replicas)
@@ -248,6 +269,8 @@ extension NodeInstance {
         }
     }
 
+    /// Begins the change of voters that a client's `reconfig` asks for. The voters must usually be
+    /// written into the group's assignment in the tables first: see `ManualChange`.
     private mutating func reconfigure(
         to voters: [NodeID], toPublish list: ServerList, for requester: CoordinationRequester,
         at moment: Moment
@@ -274,6 +297,7 @@ extension NodeInstance {
         _ error: ZooKeeperError?, at moment: Moment
     ) {
         let group = GroupNumbers.coordination
+        // The assignment has changed in the meantime, so decide again.
         if error == .badVersion {
             return reconfigure(to: voters, toPublish: list, for: requester, at: moment)
         }
@@ -290,6 +314,8 @@ extension NodeInstance {
         carryOut(next, at: moment)
     }
 
+    /// The state that decides whether this node's log takes a command of the stream now. A stream
+    /// is the commands of one client connection, or the leader's own.
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,

@@ -10,7 +10,7 @@ import ZooKeeperWire
 /// Operators' reads of the coordination tree that wait until this node has applied enough.
 ///
 /// Each waits for the leader's commit index (a read barrier), so that it sees every change that was
-/// confirmed before it.
+/// acknowledged before the read began.
 struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
     private static let answerTimeout: Duration = .seconds(10)
@@ -73,7 +73,8 @@ struct PendingTreeReads: Sendable {
 
     // MARK: Answers
 
-    /// Why a read cannot begin; nil if it can.
+    /// Why a read cannot begin; nil if it can. `subject` is what the operator reads: a znode, or
+    /// the list of ZooKeeper sessions.
     static func refusal(
         of subject: TreeSubject, replicas: ReplicaSet, node: NodeID, voters: [NodeID]
     ) -> AdminAnswer? {

@@ -3,7 +3,8 @@ import Raft
 import Settings
 import ZooKeeperWire
 
-/// How the list follows the group's configuration, and clients' requests.
+/// Computes the next list of servers for `/zookeeper/config`: from the Raft configuration of the
+/// coordination group, or from a client's `reconfig`.
 extension ServerList {
     /// A list of the group's current members, plus those servers of this list that are not nodes.
     func listing(_ configuration: RaftConfiguration, of nodes: [NodeDescription]) -> ServerList {
@@ -13,8 +14,9 @@ extension ServerList {
         for member in configuration.members {
             guard let node = nodes[UInt32(member.node.rawValue)] else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
-            // ZooKeeper's parser demands two different ports. Elections have no port of their own
-            // here, so the second is 0.
+            // ZooKeeper's parser demands a host and two different ports. So a node without an
+            // address gets a placeholder. The second port is for elections, which have no port of
+            // their own here, so it is 0.
             let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
             let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""
             let number = UInt32(member.node.rawValue)
@@ -59,6 +61,7 @@ extension ServerList {
             guard let numbers = ServerList.numbers(text) else { throw .badArguments }
             leaving = numbers
         }
+        // As in ZooKeeper, -1 matches any version.
         guard request.currentConfigID == -1 || request.currentConfigID == Int64(list.version)
         else { throw .badVersion }
         for number in leaving { list.remove(number) }

@@ -3,7 +3,8 @@ import AdminWire
 import Base
 import Raft
 
-/// An operator's change of a group, and the connection that waits for the reply.
+/// An operator's change of a group's voters, learners or leader, and the connection that waits for
+/// the reply.
 package struct GroupChangeRequest: Hashable, Sendable {
     let group: ReplicaGroupID
     let change: GroupChange
@@ -29,7 +30,8 @@ package struct GroupChangeRequest: Hashable, Sendable {
         return ChangeReply(status, error.encoded(), to: connection, audit: audit)
     }
 
-    /// Whether `configuration` has the requested change.
+    /// Whether `configuration` has the requested change. False for a transfer of leadership, which
+    /// no configuration shows.
     func isDone(in configuration: RaftConfiguration) -> Bool {
         guard !configuration.isJoint else { return false }
         let votes = configuration.voters.contains { $0.node == change.node }

@@ -15,18 +15,22 @@ struct GroupFacts: Sendable {
     struct Node: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
+        /// Whether the cluster has more nodes than the setting `smallClusterNodesMaximum`.
         let isClusterLarge: Bool
         let roster: SortedMap<NodeID, NodeRecord>
         /// Whether an operator has drained this node, or removes it.
         let isDrained: Bool
         /// The groups as the configuration file plans them.
-        let filedGroups: [GroupPlan]
+        let groupsInFile: [GroupPlan]
+        /// Whether the node may vote and acknowledge: it has recovered its log, and no peer
+        /// remembers a longer one.
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
+        /// False while the cluster's format is too old for this program to serve, or not read yet.
         let isFormatServed: Bool
         let space: SpaceLevel
-        /// Whether any work hangs on its disk.
+        /// Whether an operation on the node's disk hangs.
         let isStalled: Bool
         /// Whether its disk is slow to read history. Nil until a read has been slow.
         let readVerdict: SlowVerdict?
@@ -42,7 +46,7 @@ struct GroupFacts: Sendable {
             clusterNodes = tables.nodes
             isClusterLarge = clusterNodes.count > plan.settings.peering.smallClusterNodesMaximum
             (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
-            filedGroups = plan.groups
+            groupsInFile = plan.groups
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
@@ -54,7 +58,8 @@ struct GroupFacts: Sendable {
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }
 
-        /// Whether it may lead groups other than `g0`. A fenced node may not: see `LostMajority`.
+        /// Whether the node may lead groups other than `g0`. A fenced node may not, because it may
+        /// have missed that an operator has recovered the group without it: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
         /// Whether the node has finished starting and is not stopping.
         var isRunning: Bool { isReady && !isStopping }
@@ -66,29 +71,31 @@ struct GroupFacts: Sendable {
     /// Nil if this node has no replica.
     let raft: RaftInstance?
     let isLeader: Bool
-    /// Whether it leads, and has applied an entry of its own term.
+    /// Whether the replica leads, and has applied an entry of its own term.
     let isCaughtUpLeader: Bool
     /// The leader that the replica follows.
     let leader: NodeID?
     let applied: LogIndex
     /// Whether the group's last replica here was removed.
     let wasRemoved: Bool
-    /// The node to which this node sends its requests, also without a replica.
+    /// The node to which this node sends requests for the group, even if it has no replica itself.
     let routedLeader: NodeID?
 
+    /// The voters and the leader that the group should have, according to the tables.
     let assignment: GroupAssignment?
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
     /// Whether the tree has `writtenVoters` now. A recovered tree may lack voters that this node
     /// has read before.
     let hasVotersZnode: Bool
+    /// The group's latest recovery that the tables have; nil if it was never recovered.
     let recovery: GroupRecovery?
     /// Whether the tree has that recovery only for the group's parent.
     let isRecoveryInherited: Bool
     private let wantedVoters: WantedVoters
-    /// Nil if the cluster has no such group.
+    /// The group's kind, planned voters and preferred leader. Nil if the cluster has no such group.
     let plan: GroupPlan?
-    /// Whether the tree has the assignment now.
+    /// Whether the tree has the assignment's znode now. The znode can have been deleted.
     let isAssigned: Bool
     /// The rules in the replica's log.
     let rules: MachineRules?
@@ -99,6 +106,7 @@ struct GroupFacts: Sendable {
     /// Whether the group was split, and its successors no longer need it.
     let isRetired: Bool
     /// Whether this is one of the groups with which a cluster begins, and it has since been split.
+    /// The configuration file may still name it, but it must not be created again.
     let isOutgrown: Bool
 
     init(
@@ -148,7 +156,7 @@ struct GroupFacts: Sendable {
     /// of each group without a leader many times a second.
     var wantedVotersCount: Int? {
         wantedVoters.count(of: id)
-            ?? (node.filedGroups.first { $0.id == id } ?? plan)?.voters.count
+            ?? (node.groupsInFile.first { $0.id == id } ?? plan)?.voters.count
     }
 
     var preferredLeader: NodeID? { plan?.preferredLeader }

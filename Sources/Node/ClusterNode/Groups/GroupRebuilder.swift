@@ -8,11 +8,12 @@ import Replication
 /// Rebuilds a group that has lost every replica, by creating a first one on this node from a backup
 /// or from nothing. It handles one group at a time.
 ///
-///     state ──▶ making ──▶ files ──▶ ready ──the tree has the recovery──▶ installing ──▶ done
+///     state ──▶ making ──▶ files ──▶ ready ──recovery written to the tree──▶ installing ──▶ done
 ///
 /// - Up to `ready`, only files have changed, and no replica reads them.
-/// - The tree has the new era before the log has the replica. So old replicas that return elect no
-///   leader (see `LostMajority`), and the new one never leads in their era.
+/// - The new era is written to the coordination tree before the replica is written to the
+///   write-ahead log. So old replicas that return elect no leader (see `LostMajority`), and the new
+///   one never leads in their era.
 /// - The log gets the replica in one batch, after its snapshot, history files and attachment parts
 ///   are durable. After a crash before that, the group is as lost as it was, and the operator runs
 ///   the command again. That attempt takes a later era than the one in the tree.
@@ -23,6 +24,7 @@ struct GroupRebuilder: Sendable {
         case requested(RebuildStep, by: ConnectionID)
         /// The result of `Directive.make`.
         case made(UInt64, RebuiltImage.Outcome)
+        /// `HistoryStore` reports how far it is with the uploaded files.
         case supplied(SupplyReport)
         /// The node has got a replica of the group in another way, or is getting one.
         case overtaken
@@ -31,22 +33,29 @@ struct GroupRebuilder: Sendable {
     enum Directive: Sendable {
         /// Have a worker build the group's first state, and report `made`.
         case make(any MachineRestoration, rebuild: UInt64)
+        /// Tell `HistoryStore` which uploaded files to expect, give it a piece of one, or have it
+        /// remove the group's other history files (`clear`).
         case supply(SupplyOrder)
         /// Remove the node's replica if it has no data.
         case removeEmptyReplica(ReplicaGroupID)
-        /// Record the replica. Report to `takeReplica`, or `overtaken`.
+        /// Record the replica in the write-ahead log. Then call `takeReplica`, or report
+        /// `overtaken` if the node has got another replica of the group.
         case record(SuccessorImage, as: ReplicaID)
+        /// Have a worker free this memory.
         case release(any Sendable)
         case answer(AdminAnswer, to: ConnectionID)
     }
 
     private enum Stage: Sendable {
+        /// The group's state from the backup, which has this size, is being uploaded.
         case state(bytes: Int)
+        /// A worker builds the replica's first snapshot.
         case making
         /// Files are being uploaded. The payload is the piece that `HistoryStore` wants next; nil
         /// while it is busy.
         case files((file: FileName, range: Range<Int>)?)
         case ready
+        /// The replica is being saved, with a term of this era.
         case installing(Era)
         case done
         case failed(AdminAnswer)
@@ -59,7 +68,9 @@ struct GroupRebuilder: Sendable {
 
     @OnHeap private var plan: RebuildPlan?
     @OnHeap private var stage: Stage?
+    /// The replica's first snapshot, once the worker has built it.
     @OnHeap private var image: RebuiltImage?
+    /// The bytes of the backup's state that have arrived.
     private var state = ByteWriter()
     /// The request that waits while the node works.
     private var waiting: ConnectionID?
@@ -99,7 +110,8 @@ struct GroupRebuilder: Sendable {
         if progress != .working { answer() }
     }
 
-    /// The log has a replica that began with a snapshot. Returns whether it is the rebuilt one.
+    /// Call it when the write-ahead log has recorded a replica that begins with a snapshot. If that
+    /// is the rebuilt replica, this ends the rebuild and returns true.
     mutating func takeReplica(_ replica: ReplicaID, of group: ReplicaGroupID) -> Bool {
         guard installing == group, plan?.replica == replica else { return false }
         end(as: .done)
@@ -119,6 +131,8 @@ struct GroupRebuilder: Sendable {
 
     // MARK: Requests
 
+    /// Makes `next` the current rebuild, and ends any other. If a replica is being saved, this
+    /// refuses the request and returns false.
     private mutating func accepts(_ next: RebuildPlan, for connection: ConnectionID) -> Bool {
         if plan?.rebuild == next.rebuild, plan?.group == next.group { return true }
         if let installing {
@@ -156,6 +170,8 @@ struct GroupRebuilder: Sendable {
     }
 
     /// What the operator is told; nil after a failure.
+    ///
+    /// An empty file name asks for a piece of the state.
     private var progress: RebuildProgress? {
         switch stage {
         case .state(let bytes):
@@ -226,7 +242,7 @@ struct GroupRebuilder: Sendable {
         case (.damaged(let file, let what), .files?):
             fail(400, "malformed", "\(file) has arrived damaged: \(what)")
         case (.outOfSpace(let file), .files?):
-            fail(409, "disk_low", "this node has no space for \(file): make room, or name another")
+            fail(409, "disk_low", "no space here for \(file): make room, or name another node")
         case (.disturbed, .installing?):
             let message = "the group has changed on this node meanwhile: run the command again"
             fail(409, "change_running", message)

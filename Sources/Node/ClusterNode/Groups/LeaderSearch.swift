@@ -9,8 +9,9 @@ import Settings
 /// How a node finds the leader of a group that it does not hear from.
 ///
 /// Raft tells a group's voters and learners who leads, and a new leader announces itself to all
-/// nodes. A node that has missed both asks: one without a replica, or one that is not a member any
-/// more or not yet. A former member may know only nodes that have left the group like itself.
+/// nodes. A node that has missed both asks other nodes. That happens if it has no replica, or if
+/// its replica is no longer or not yet a member. A former member asks all nodes, because it may
+/// know only nodes that have left the group too.
 enum LeaderSearch {
     /// The announcements of a new leader. They go to the group's members too, because Raft may not
     /// reach one that has lost its replica.
@@ -20,7 +21,10 @@ enum LeaderSearch {
             .map { .leader(group.node.id, of: group.id, to: $0) }
     }
 
-    /// Asks for the leader, or reports this node's replica to the one that others have named.
+    /// Asks for the leader if this node knows none. `group.leader` is the leader that this node's
+    /// replica follows, and `group.routedLeader` the node to which requests are sent. If only the
+    /// latter is known, this node reports its replica there, so that the leader can add the replica
+    /// or have it removed.
     static func check(_ group: GroupFacts) -> [GroupMessage] {
         guard let raft = group.raft else {
             guard group.routedLeader == nil else { return [] }
@@ -39,7 +43,8 @@ enum LeaderSearch {
             .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }
     }
 
-    /// Asks only the voters in a large cluster, where all nodes miss the same leaders at once.
+    /// In a large cluster this asks only the voters, because all nodes miss the same leaders at
+    /// once, and would all ask each other. In a small cluster it asks all nodes.
     static func askVoters(_ group: GroupFacts) -> [GroupMessage] {
         guard group.node.isClusterLarge, let assigned = group.plan?.voters
         else { return ask(group) }
@@ -57,9 +62,10 @@ enum LeaderSearch {
         return [.leader(leader, of: group.id, to: node)]
     }
 
-    /// Handles `sender`'s word that `leader` leads the group. If that is wrong, the named node will
-    /// say so, or will not answer the subscription. A node that names itself is believed at once,
-    /// because the stream of the previous leader counts as silent only after seconds.
+    /// Handles `sender`'s news that `leader` leads the group. If that is wrong, the named node will
+    /// say so, or will not answer this node's subscription to the group's new entries. A node that
+    /// names itself is believed at once, because the stream of the previous leader counts as silent
+    /// only after seconds.
     ///
     /// - Parameter delivery: a stream that has fallen silent shows that the known leader is gone.
     static func follow(

@@ -4,20 +4,23 @@ import Peering
 import Raft
 import Replication
 
-/// Messages between the replicas of a group.
+/// Passes the Raft messages and snapshot pieces that peers send to this node's replicas. Each
+/// arrives as one *section* of a peer's frame.
 extension NodeInstance {
     mutating func handleConsensus(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
         let envelope = try ReplicaEnvelope<RaftMessage>(decoding: section.body)
-        // The group is new, and this node creates its replica a moment later.
+        // The sender wants to create a new group, and asks whether this node has data of it. Ignore
+        // that for now: this node creates its replica a moment later.
         if case .bootstrapProbe = envelope.content, !replicas.hasReplica(of: section.group) {
             return
         }
         guard accepts(envelope.to, in: section.group) else {
-            // A leader knows a replica of this node that is gone: the disk was wiped, or another
-            // leader had it removed at the same time. This node creates a new one, which then tells
-            // the leader its id.
+            // The leader sends to a replica of this node that is gone: the disk was wiped, or
+            // another leader had it removed. This node creates an empty one, which then tells the
+            // leader its id. The exception is a successor of a split whose replica the node can
+            // still make from its replica of the parent (`canBegin`).
             if envelope.content.isFromLeader, envelope.to != .none,
                 replicas.lacksReplica(of: section.group, forLeaderIn: envelope.content.term),
                 !replicas.canBegin(section.group, as: envelope.to, tables: tables)
@@ -26,6 +29,7 @@ extension NodeInstance {
             }
             return
         }
+        // A full or hanging disk takes only a part of the message, or nothing.
         guard let message = fitting(envelope.content, from: node, in: section.group) else {
             return peers.drop(.diskFull)
         }

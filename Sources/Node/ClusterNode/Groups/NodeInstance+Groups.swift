@@ -11,9 +11,13 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Gives `GroupReconciler` the facts about groups, and carries out what it decides.
+/// Tells `GroupReconciler` what this node knows about each replica group (`GroupFacts`), and
+/// carries out what it decides about their leaders and voters. This file also handles operators'
+/// changes of a group.
 extension NodeInstance {
     /// Brings the groups closer to the wanted voters and leaders, once a second.
+    ///
+    /// Several other checks that are due once a second run here too, such as that for an upgrade.
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
@@ -23,6 +27,7 @@ extension NodeInstance {
         followClocks(at: moment)
         showStalledNodesToController(at: moment)
         let groups = tables.groups.map(\.id)
+        // Take the next step of each split.
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         for group in groups where replicas.leader(of: group) == nil {
             guard replicas.hasReplica(of: group) || router.leader(of: group) == nil else {
@@ -40,6 +45,7 @@ extension NodeInstance {
         }
         let isClockOff = peers.isClockOff(at: moment)
         reconciler.call { $0.leaders.isClockOff = isClockOff }
+        // Carry out the recoveries that operators have ordered.
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
         offerLeaderships(at: moment)
         spreadCoordination()
@@ -48,10 +54,13 @@ extension NodeInstance {
             let steps = reconciler.call { [facts = facts(of: group)] in $0.voters.check(facts) }
             carryOutGroups(steps, at: moment)
         }
+        // Find stalled moves of replicas. Then write znodes (`BalanceMarks`) that tell the
+        // controller of these, of the free space and of missing history.
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
         reconciler.call { $0.arrivals.record(incoming, at: now) }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
-        // A fenced node's tables may be too old to list all groups that it should have.
+        // A log that was set aside after a rollback is deleted once the node votes again in all its
+        // groups. A fenced node's tables may be too old to name all these groups.
         if !isFenced {
             storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         }
@@ -67,7 +76,8 @@ extension NodeInstance {
 
     func facts(of group: ReplicaGroupID) -> GroupFacts { GroupFacts(of: group, on: self) }
 
-    /// Carries out the decision about each group before it reads the facts of the next.
+    /// Applies `rule` to each group. It carries out one group's directives before it reads the
+    /// facts of the next.
     mutating func reconcile(
         _ groups: [ReplicaGroupID], by rule: (GroupFacts) -> [GroupDirective], at moment: Moment
     ) {
@@ -119,6 +129,8 @@ extension NodeInstance {
         }
     }
 
+    /// Writes znodes of a group that this node leads. It does nothing while an earlier write for
+    /// the group has no answer, or if the tree lacks the group's znode.
     private mutating func writeAsLeader(
         _ operations: [MultiOperation], of group: ReplicaGroupID, at moment: Moment
     ) {
@@ -133,14 +145,14 @@ extension NodeInstance {
         for message in messages { peers.send(message.section, to: message.node, over: .consensus) }
     }
 
-    /// Sends the group's requests to `leader`, and subscribes there.
+    /// Sends the group's requests to `leader`, and subscribes there to the group's new entries.
     mutating func followLeader(_ leader: NodeID?, of group: ReplicaGroupID, at now: Instant) {
         router.leaderChanged(of: group, to: leader, at: now)
         if let leader { delivery.leaderChanged(of: group, to: leader, at: now) }
     }
 
-    /// Tells the nodes that this one leads the group. It uses the bulk channel, because a node
-    /// ignores a leader to which that channel is not open yet.
+    /// Tells the nodes that this one leads the group. It uses the connection that also carries
+    /// requests (`bulk`), because a node ignores a leader to which that connection is not open yet.
     mutating func announceLeadership(of group: ReplicaGroupID, to nodes: [NodeID]) {
         for message in LeaderSearch.announce(facts(of: group), to: nodes) {
             peers.send(message.section, to: message.node, over: .bulk)
@@ -166,6 +178,8 @@ extension NodeInstance {
         carryOutGroups([directive], at: moment)
     }
 
+    /// Decides whether a change goes to Raft at once, or must first be written into the group's
+    /// assignment, which is the table of its wanted voters.
     func firstStep(of change: ConfigurationChange, in group: ReplicaGroupID, at now: Instant)
         -> ManualChange
     {
@@ -203,7 +217,7 @@ extension NodeInstance {
             // Another write was quicker, so the change is judged again.
             changeGroup(request.group, request.change, for: request.connection, at: moment)
         case let error?:
-            let message = "the change may not have been written (\(error)): give it again"
+            let message = "the change may not have been written (\(error)): try again"
             answerOperators([request.refusal(503, GroupRefusal("timeout", message))])
         }
     }
@@ -224,6 +238,7 @@ extension NodeInstance {
         guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id,
             let (present, isPassive) = replicas.raft(of: group).map({ ($0.term, $0.isPassive) })
         else { return }
+        // A passive replica has no Raft configuration yet, so there is nothing to recover.
         guard present == term, !isPassive else {
             return observations.append(.recoveryIgnored(group, present))
         }
@@ -242,7 +257,8 @@ extension NodeInstance {
         reconcile([GroupNumbers.coordination], by: LostMajority.recoverCoordination, at: moment)
     }
 
-    /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.
+    /// Transfers a group's leadership to the voter that has most of its log. Returns false if no
+    /// voter can lead.
     @discardableResult
     mutating func transferToAnyVoter(_ group: ReplicaGroupID, at moment: Moment) -> Bool {
         let successors = reconciler.read { [facts = facts(of: group)] in

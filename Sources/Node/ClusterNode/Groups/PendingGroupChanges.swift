@@ -64,6 +64,7 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
+    /// A refusal if the change names a group or a node that does not exist.
     private static func unknownName(in change: GroupChange, of group: GroupFacts) -> GroupRefusal? {
         guard group.plan != nil else {
             return GroupRefusal("not_found", "there is no group \(group.id)")
@@ -80,11 +81,12 @@ package struct PendingGroupChanges: Sendable {
             return .notLeader(known == group.node.id ? nil : known, of: group.id)
         }
         if change.action != .transfer, group.assignment?.successors.isEmpty == false {
-            let message = "\(group.id) is being split: change its successors when it is retired"
+            let message = "\(group.id) is being split: wait, and then change the two new groups"
             return GroupRefusal("change_running", message)
         }
-        // Refuse to leave half of the planned voters or fewer. Moving a replica by hand may leave
-        // one voter fewer for a while, but beyond that the loss of a node could lose the group.
+        // Refuse to leave half of the voters that the group should have, or fewer. Moving a replica
+        // by hand may leave one voter fewer for a while, but beyond that the loss of a node could
+        // lose the group.
         guard !change.allowsFewerReplicas, change.action == .demote || change.action == .remove,
             let planned = group.wantedVotersCount, let voters = group.raft?.configuration.voters,
             voters.contains(where: { $0.node == change.node })
@@ -97,7 +99,7 @@ package struct PendingGroupChanges: Sendable {
                 + " that with --fewer-replicas")
     }
 
-    /// The other node creates a replica, unless it has one, and sends its id.
+    /// Asks the future learner's node to create a replica, unless it has one, and to send its id.
     private mutating func addLearner(
         _ request: GroupChangeRequest, to group: GroupFacts, peers: PeerLinks, at now: Instant
     ) -> GroupDirective {
@@ -118,8 +120,8 @@ package struct PendingGroupChanges: Sendable {
         return .send(GroupMessage(.createReplica, of: group.id, to: node))
     }
 
-    /// A node has a replica that the group does not contain. If an operator waits for it, it is
-    /// proposed as a learner. Otherwise the tables decide.
+    /// A node reports a replica that the group's configuration lacks. If an operator waits for it,
+    /// it is proposed as a learner. Otherwise it becomes one only if the tables want it there.
     mutating func replicaWasCreated(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective]
     {
         let waiting = take(.awaitsReplica, of: group.id) { $0.change.node == member.node }
@@ -141,8 +143,9 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
-    /// The change's voters are assigned, and Raft has accepted or refused it. After a refusal, the
-    /// group's leader follows the assignment when it can.
+    /// The new voters have been written into the group's assignment in the tables, and Raft has
+    /// then accepted or refused the change. A refusal is not final, because the group's leader
+    /// follows the assignment when it can.
     mutating func wasAssigned(
         _ request: GroupChangeRequest, _ outcome: ConfigurationChangeOutcome, at now: Instant
     ) -> [ChangeReply] {
@@ -172,7 +175,8 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
-    /// The recovery was written into the tables or not. If it was, `LostMajority` does the rest.
+    /// Takes the result of writing an operator's recovery into the tables. Only a failure is
+    /// answered here; after a success, `LostMajority` carries out the recovery.
     mutating func recoveryWriteFinished(
         of group: ReplicaGroupID, _ error: ZooKeeperError?, for connection: ConnectionID
     ) -> [ChangeReply] {

@@ -7,10 +7,10 @@ import Raft
 import Replication
 import Settings
 
-/// The content of a snapshot file that the log names.
+/// The content of a snapshot file to which the write-ahead log refers.
 struct SnapshotImage: Sendable {
     var configuration: RaftConfiguration
-    /// The log's time, then the state machine's bytes.
+    /// A `SnapshotBody`: the encoded log time, rules and state machine.
     var body: Bytes
     /// The state machine that was decoded from `body`.
     var restored: (any Sendable)?
@@ -29,6 +29,8 @@ extension GroupPlan {
 extension SortedMap<ReplicaGroupID, SnapshotImage> {
     /// Decodes all snapshots. The largest come first, so that threads which share the work end at
     /// about the same time.
+    ///
+    /// - Parameter restoreAll: runs the decoding jobs, and returns their results in the same order.
     mutating func restore(
         _ groups: [GroupPlan], by restoreAll: ([any MachineRestoration]) -> [any Sendable]
     ) {
@@ -40,8 +42,8 @@ extension SortedMap<ReplicaGroupID, SnapshotImage> {
 }
 
 extension Recovery {
-    /// Reads the snapshots that the log names. If one is damaged or missing, the group gets a new
-    /// and empty replica.
+    /// Reads the snapshots to which the write-ahead log refers. If one is damaged or missing, the
+    /// group gets a new and empty replica.
     mutating func readSnapshots(
         in files: SortedMap<FileName, Bytes>, of plan: NodePlan, random: inout SeededRandom
     ) -> SortedMap<ReplicaGroupID, SnapshotImage> {

@@ -8,17 +8,18 @@ import Replication
 /// Moves a group's voters towards its assignment, the wanted voters in `/rookery/groups/<id>`.
 ///
 /// Only the group's leader does this. It also records the actual voters in the tree once they are
-/// committed.
+/// committed. The methods get what this node knows about the group as `GroupFacts`.
 package struct VoterReconciler: Sendable {
-    /// The nodes that the assignment has wanted as new voters, as this leader has seen them. If
-    /// such a move is cancelled, its target must not stay a learner. Learners that an operator has
-    /// added do stay.
+    /// The targets of moves that this leader has seen: nodes that the assignment has wanted as new
+    /// voters. A target first becomes a learner. If its move is cancelled, it must not stay one.
+    /// Learners that an operator has added do stay.
     private struct Newcomers {
         let term: Term
         /// Whether this leader has begun a write to the tree, and whether its own replica of the
         /// tree has applied one.
         var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
+        /// The targets of cancelled moves, as the assignment listed them last.
         private var avoided: [NodeID] = []
 
         init(in term: Term) { self.term = term }
@@ -73,8 +74,8 @@ package struct VoterReconciler: Sendable {
             newcomers[group.id]?.nodes = []
             return report
         }
-        // Change nothing while the cluster waits for its upgrade, because the previous release must
-        // still be able to take over.
+        // Change nothing while the cluster's format is too old for this release and waits for its
+        // upgrade, because the previous release must still be able to take over.
         guard group.node.isFormatServed else { return report }
         // This node's replica of the tree may lag, and still have an assignment that was replaced.
         // So the leader first makes a write of its own. That is answered only when the replica has
@@ -94,14 +95,16 @@ package struct VoterReconciler: Sendable {
 
     mutating func writeBegan(for group: ReplicaGroupID) { newcomers[group]?.hasBegunWrite = true }
 
-    /// The tree has taken a write of this node for the group. It may be of an earlier term.
+    /// The tree has taken a write of this node for the group. The write may have begun in an
+    /// earlier term, and then does not count.
     mutating func writeSucceeded(for group: ReplicaGroupID) {
         if newcomers[group]?.hasBegunWrite == true { newcomers[group]?.hasWritten = true }
     }
 
-    /// The write that removes the nodes which no longer vote from the assignment's former voters.
-    /// It waits until this leader has committed an entry of its own, because until then an earlier
-    /// leader's change could still take effect.
+    /// An assignment lists the nodes of earlier assignments that may still vote (`formerVoters`).
+    /// This returns the write that removes those which no longer vote from that list. It waits
+    /// until this leader has committed an entry of its own, because until then an earlier leader's
+    /// change could still take effect.
     private static func confirmation(of voters: [NodeID], in group: GroupFacts) -> GroupDirective? {
         guard group.isCaughtUpLeader, let current = group.assignment,
             !current.formerVoters.allSatisfy(voters.contains)
@@ -111,15 +114,16 @@ package struct VoterReconciler: Sendable {
         return .confirm(next, voters: voters, of: group.id)
     }
 
-    /// Whether a learner must be removed because its node leaves the cluster. A leaving node counts
-    /// as gone only once it has given up its history, also as a learner.
+    /// Whether a learner must be removed because its node leaves the cluster. A message group
+    /// already removes the learner while its node is still leaving, because the node counts as gone
+    /// only once it has given up its history files.
     private static func isDeparting(_ learner: NodeID, from group: GroupFacts) -> Bool {
         let state = group.node.roster[learner]?.state
         return state == .gone || state == .leaving && GroupNumbers.storesMessages(group.id)
     }
 
     /// Writes a deleted assignment again, from the current voters. The controller could do that
-    /// only if its configuration file said where the group is.
+    /// only for a group whose nodes are in its configuration file.
     private static func lostAssignment(of group: GroupFacts, voters: [NodeID]) -> GroupDirective? {
         guard !group.isAssigned, !group.node.roster.isEmpty, !group.node.isFenced,
             group.plan != nil, !group.isRetired, !group.isOutgrown, group.rules?.end == nil,
@@ -146,6 +150,8 @@ package struct VoterReconciler: Sendable {
         return missing.map { .change(group, .swap(voter: going, learner: $0)) }
     }
 
+    /// The next steps for a membership or message group: asks the new nodes to create replicas, and
+    /// then changes the voters.
     private static func move(
         _ group: GroupFacts, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
@@ -165,8 +171,9 @@ package struct VoterReconciler: Sendable {
         return requests + [.setVoters(group.id, present)]
     }
 
-    /// A node has a replica that the group does not contain, and no operator waits for it. It
-    /// becomes a learner if the tables want it. Otherwise Raft has it removed.
+    /// A node reports a replica that is not in the group's configuration, and that no operator has
+    /// asked for. It becomes a learner if the tables want it. Otherwise the report goes to Raft,
+    /// which tells a replica of a node outside the group that it was removed.
     static func place(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective] {
         if group.id == GroupNumbers.coordination && group.node.roster[member.node]?.state != .gone
             || group.assignment?.voters.contains(member.node) == true
@@ -185,6 +192,6 @@ package struct VoterReconciler: Sendable {
 }
 
 extension RaftConfiguration {
-    /// Ascending, as the tables have them.
+    /// The voters' nodes in ascending order, as the tables list them.
     var voterNodes: [NodeID] { voters.map(\.node).sorted() }
 }

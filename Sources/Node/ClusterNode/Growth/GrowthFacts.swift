@@ -10,8 +10,9 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// The inputs for planning operators' orders and reporting their progress: one node's tables, and
-/// the reports of all nodes.
+/// The inputs for planning operators' orders that add or remove nodes, move replicas or split
+/// groups, and for reporting their progress. They are one node's tables and the status reports of
+/// all nodes.
 struct GrowthFacts: Sendable {
     /// The node that decides.
     let node: NodeID
@@ -21,11 +22,12 @@ struct GrowthFacts: Sendable {
     let knownRoster: SortedMap<NodeID, NodeRecord>
     /// The nodes that are registered.
     let alive: [NodeID]
-    /// The highest revision of the settings that a group here has followed.
+    /// The highest revision of the cluster's settings that is in force in a replica on this node.
     let latestRevision: UInt64
     /// Ascending by node. Nil if the nodes were not asked.
     var reports: [StatusReport]?
     private let tree: CoordinationMachine?
+    /// The leaders to which this node sends its requests.
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
 
     /// - Parameter reports: without them, nothing is known of replicas and disks.
@@ -61,6 +63,8 @@ struct GrowthFacts: Sendable {
 
     func report(of node: NodeID) -> StatusReport? { reports?.first { $0.node.node == node } }
 
+    /// Whether the tree has this znode. Some znodes, such as that for a low disk, state a fact just
+    /// by existing.
     func has(_ mark: ZnodePath) -> Bool { tree?.has(mark) == true }
 
     func isDiskLow(on node: NodeID) -> Bool {
@@ -90,18 +94,20 @@ struct GrowthFacts: Sendable {
 
     // MARK: Groups
 
-    /// The voters in force. Empty until a leader has written them down.
+    /// The group's present voters. Empty until its leader has written them into the tables.
     func voters(of group: ReplicaGroupID) -> [NodeID] { tables.voters[group] ?? [] }
 
     func replica(of group: ReplicaGroupID, on node: NodeID) -> GroupStatus? {
         report(of: node)?.groups.first { $0.group == group }
     }
 
+    /// What the node's replica of the group has on its disk, according to the node's report.
     func holding(of group: ReplicaGroupID, on node: NodeID) -> NodeHoldings.Replica? {
         report(of: node)?.holdings?.replicas.first { $0.group == group }
     }
 
-    /// The leader's own report.
+    /// The group's status as its leader reports it. If several nodes claim to lead, the highest
+    /// term counts.
     func leading(_ group: ReplicaGroupID) -> GroupStatus? {
         reports?.compactMap { $0.groups.first { $0.group == group && $0.role == .leader } }
             .max { $0.term < $1.term }
@@ -121,7 +127,8 @@ struct GrowthFacts: Sendable {
 }
 
 extension NodeHoldings {
-    /// Nil while the node does not serve the cluster's format.
+    /// Nil until the node has read the cluster format, and while that format is too old for it to
+    /// serve clients.
     init?(of node: borrowing NodeInstance) {
         guard node.tables.isServed else { return nil }
         var replicas: [Replica] = []

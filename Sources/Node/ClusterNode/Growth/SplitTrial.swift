@@ -10,10 +10,12 @@ import Messages
 /// limit through such data would split again and again. The trial measures with the code that makes
 /// successors, so it also covers state that is added later.
 ///
-/// It is a `MachineRestoration` because that is how a worker gets any computation on a state.
+/// It is a `MachineRestoration` although it restores nothing, because workers run any job of that
+/// type and return its result.
 struct SplitTrial: MachineRestoration {
     enum State: Sendable {
         case accounts(MembershipMachine)
+        /// `runBytes` is the size of the group's history files.
         case messages(MessageMachine, runBytes: Int)
     }
 
@@ -39,6 +41,7 @@ struct SplitTrial: MachineRestoration {
             let history = weights.map {
                 Int(entryBytes * Double($0.entriesCount)) + $0.attachmentBytes
             }
+            // The larger successor has the group's history minus that of the smaller one.
             return GroupSize(
                 stateBytes: parent.stateBytes - max(weights[0].stateBytes, weights[1].stateBytes),
                 historyBytes: min(history[0], history[1]))

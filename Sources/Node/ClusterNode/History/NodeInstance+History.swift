@@ -66,6 +66,7 @@ extension NodeInstance {
         history.reuse(taken.finish())
     }
 
+    /// Logs that a purge is complete, once its deletions on the disk and in the bucket are done.
     mutating func reportPurgeIfFinished() {
         guard purge.isWaiting else { return }
         let groups = replicas.groups.map { group in
@@ -76,15 +77,16 @@ extension NodeInstance {
 
     // MARK: Readings
 
-    /// Starts a read of history files. Unless this is inlined, the optimizer copies each reading,
-    /// which makes a search 2 % slower.
+    /// Starts a *reading*, which is a query that needs data from history files. `readingEnded` gets
+    /// the answer. Unless this is inlined, the optimizer copies each reading, which makes a search
+    /// 2 % slower.
     @inline(__always)
     mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
         at moment: Moment
     ) {
         let ticket = work.begin(for: purpose)
-        guard !work.isChoked(storage.watch) else {
+        guard !work.isFullAndStalled(storage.watch) else {
             return readingEnded(ticket, with: reading.refusal, isRefusal: true, at: moment)
         }
         history.read(reading, of: group, ticket: ticket.rawValue, at: moment.monotonic)
@@ -95,8 +97,8 @@ extension NodeInstance {
     mutating func readOwnPart(
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
-        guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
-            !storage.watch.areReadsSuspect,
+        guard case .attachment(.bytes) = query, isReady, !work.isFull,
+            !storage.watch.areReadsUnhealthy,
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }
@@ -104,17 +106,22 @@ extension NodeInstance {
         return true
     }
 
+    /// Reads bytes of an attachment part that is only in the bucket.
     mutating func readCold(_ range: ColdRange, for purpose: RequestPurpose, at moment: Moment) {
         let ticket = work.begin(for: .coldBytes(for: purpose)).rawValue
         let group = group(of: range.part.attachment.route)
         history.read(cold: range, of: group, ticket: ticket, at: moment.monotonic)
     }
 
+    /// Gives the encoded answer of a reading to whoever waits for it.
+    ///
+    /// - Parameter isRefusal: the files could not be read, and `bytes` is an answer that says so.
     mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
         switch work.end(ticket) {
         case .reading(let group, let reading, let requester):
+            // The state machine may cache the answer.
             replicas.keep(bytes, of: reading, in: group)
             reply(.done(bytes), to: requester, of: group, at: moment)
         case .download(let request, let group, _):
@@ -126,6 +133,7 @@ extension NodeInstance {
         case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
+            // Have the replicas handle their queued requests again.
             replicas.isAsked = true
         case .maintenance(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
         case nil: break  // It was given up while the disk hung.
@@ -145,7 +153,9 @@ extension NodeInstance {
     }
 
     /// Handles a peer's message about history files. Only the replica to which it is addressed
-    /// answers, because another replica of the group may have another history.
+    /// answers, because another replica of the group may have another history. The exception is an
+    /// offer: a node whose replica was removed offers its files to the leader before it deletes
+    /// them.
     mutating func handleHistory(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -156,7 +166,7 @@ extension NodeInstance {
         } else if replicas.replicaID(of: section.group) ?? ReplicaID.none != envelope.to {
             return peers.drop(.otherReplica)
         }
-        guard !work.isChoked(storage.watch) else { return peers.drop(.diskFull) }
+        guard !work.isFullAndStalled(storage.watch) else { return peers.drop(.diskFull) }
         history.receive(
             envelope.content, of: section.group, from: RunPeer(node: node, replica: envelope.from),
             at: moment.monotonic)
@@ -164,7 +174,9 @@ extension NodeInstance {
 
     // MARK: The disk
 
-    /// Call it about once a second.
+    /// Tells the store the free space, replaces log files that may contain erased or purged data
+    /// (`renewLog`), and gives up the files of groups that have no replica here. Call it about once
+    /// a second.
     mutating func maintainHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         rebuilder.call { $0.timeDidAdvance(to: now) }
@@ -177,6 +189,7 @@ extension NodeInstance {
             at: now)
     }
 
+    /// Begins to replace a damaged snapshot, log segment or file `marks` that a scrub has found.
     private mutating func repair(_ damage: LogDamage, at moment: Moment) {
         guard let directive = repairs.begin(damage.file, storage: storage) else { return }
         history.recordDamage(of: damage.file, damage.what)
@@ -187,6 +200,8 @@ extension NodeInstance {
         }
     }
 
+    /// Reports the repairs of damaged files that have ended.
+    ///
     /// - Parameter rewritten: a file that has just been written under its old name.
     mutating func finishRepairs(rewritten: FileName? = nil) {
         for file in repairs.finish(rewritten: rewritten, storage: storage) {

@@ -36,7 +36,9 @@ extension NodeStatus {
             + node.hooks.problems
     }
 
-    /// Why the node takes no part, or not in all groups, until an operator acts.
+    /// Sentences that say why the node does not take part in its groups, or not in all of them,
+    /// until an operator acts. Most come from `RollbackGuard`, which stops a node whose disk does
+    /// not fit its cluster.
     private static func obstacles(on node: borrowing NodeInstance) -> [String] {
         var obstacles: [String] = []
         if let secondCluster = node.rollback.secondCluster {
@@ -89,9 +91,9 @@ extension NodeStatus.Disk {
 }
 
 extension ReplicaSet {
-    /// Whether some membership group has a leader within reach, or the cluster has no accounts. A
-    /// group that has just been split counts too, or all nodes would leave their load balancer
-    /// until a successor leads.
+    /// Whether some membership group has a leader within reach, or the cluster has no membership
+    /// group at all. A group that has just been split counts too. Otherwise no node would be ready
+    /// until a successor has a leader, and a load balancer would take them all out of service.
     func reachesAccounts(
         in tables: ClusterTables, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
         _ peers: PeerLinks

@@ -16,6 +16,7 @@ struct PlacementReview {
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
+        // Judge nothing before the tables are read, or while the cluster waits for its upgrade.
         guard node.tables.isServed else { return }
         let tables = node.tables
         if node.replicas.isLeader(of: GroupNumbers.coordination),
@@ -24,13 +25,15 @@ struct PlacementReview {
         {
             symptoms.append(symptom)
         }
+        // A group with successors is being split and will be replaced, so it is skipped.
         for group in node.ledGroups where tables.assignments[group]?.successors.isEmpty == true {
             guard let configuration = node.replicas.raft(of: group)?.configuration else { continue }
             let voterNodes = configuration.voterNodes
             let voters = tables.nodes.filter { voterNodes.contains($0.id) }
             let spread = VoterSpread(voters.map(PlacementNode.init))
-            // Skip a kind of which the cluster has only one, such as a single zone. `clusterctl
-            // status` already says that.
+            // The kinds of failure (node, host or zone) that the group would not survive. Skip a
+            // kind of which the cluster has only one, such as a single zone. `clusterctl status`
+            // already says that.
             let exposed = FailureDomain.Kind.allCases.filter {
                 !spread.survivesAny($0) && Self.domainsCount($0, of: tables.nodes) > 1
             }
@@ -42,6 +45,10 @@ struct PlacementReview {
         }
     }
 
+    /// Reports `badlyPlaced` if a better placement on the existing nodes would survive a failure,
+    /// and `singlePoint` if none would.
+    ///
+    /// - Parameter exposed: the kinds of failure that the group would not survive now.
     private mutating func review(
         _ group: ReplicaGroupID, _ voters: [PlacementNode], wanted: Int,
         _ exposed: [FailureDomain.Kind], on node: borrowing NodeInstance
@@ -65,6 +72,8 @@ struct PlacementReview {
             let (isTree, count) = (
                 group == GroupNumbers.coordination, Self.domainsCount(kind, of: able)
             )
+            // The coordination group gets three voters on three nodes whatever the setting
+            // `replicas` is, so the advice for it leaves that setting out.
             let replicas = isTree ? 3 : tables.settings?.replicas ?? wanted
             let advice = Self.advice(kind, count, replicas: replicas)
             symptoms.append(
@@ -72,7 +81,7 @@ struct PlacementReview {
         }
     }
 
-    /// Whether fewer voters would share a zone or a host with this node in place of one of them.
+    /// Whether fewer voters would share a zone or a host if `node` replaced one of them.
     private static func helps(_ node: PlacementNode, among voters: [PlacementNode]) -> Bool {
         voters.contains { going in
             VoterSpread(voters.filter { $0 != going } + [node]).colocatedPairs
@@ -80,8 +89,8 @@ struct PlacementReview {
         }
     }
 
-    /// A symptom if all nodes that serve clients are on one node, host or zone, although the
-    /// cluster has others. It names the smallest such domain.
+    /// A symptom if only one node, host or zone serves clients, although the cluster has others. It
+    /// names the smallest of these that has all gateways.
     private static func gatewaySymptom(among nodes: [NodeDescription]) -> Symptom? {
         let places = nodes.filter { $0.roles.contains(.gateway) }.map { PlacementNode($0).domains }
         let shared = places.first?.first { domain in
@@ -102,7 +111,7 @@ struct PlacementReview {
         return Symptom(
             .singlePoint,
             detail: "the real zone of \(count) of \(nodes.count) nodes is unknown, so groups may"
-                + " need one zone: let Kubernetes label the pods with their zones")
+                + " depend on one zone: let Kubernetes label the pods with their zones")
     }
 
     /// Why the controller has not mended the placement yet.
@@ -125,6 +134,8 @@ struct PlacementReview {
 
     /// What the operator should do so that a group has three voters in three nodes, hosts or zones,
     /// and survives the loss of any one.
+    ///
+    /// - Parameter count: how many nodes, hosts or zones (by `kind`) can have a voter now.
     private static func advice(_ kind: FailureDomain.Kind, _ count: Int, replicas: Int) -> String {
         let more =
             kind == .node

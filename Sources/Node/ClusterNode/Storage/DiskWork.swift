@@ -4,12 +4,15 @@ public import HistoryStorage
 /// A kind of work that can hang on a disk. Each has threads of its own, so each can hang alone.
 public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvertible {
     case log
-    /// The bulk lane: snapshots, history files, attachment parts and spare segments.
+    /// Writing snapshots, history files, attachment parts and spare segments of the log. One
+    /// thread, the bulk lane, does that.
     case writing
+    /// Reading history files and attachment parts.
     case reading
     case flushingHistory
     /// Merges, purges and scrubs.
     case maintenance
+    /// Measuring the disk's free space.
     case measuring
 
     public init(_ lane: StorageLane) {
@@ -27,9 +30,10 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         }
     }
 
-    /// The work counts as stalled after this long without progress. Requests time out after 10 s,
-    /// so those that wait for the log or a read can still reach the next leader. Maintenance gets
-    /// longer, because it yields the processor to everything else.
+    /// The work counts as stalled after this long without progress, and the node then offers its
+    /// leaderships to other nodes. Requests time out after 10 s, so those that wait for the log or
+    /// a read can still reach the next leader. Maintenance gets longer, because it yields the
+    /// processor to everything else.
     public var timeoutSeconds: Int {
         switch self {
         case .log, .reading: 4
@@ -38,6 +42,8 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         }
     }
 
+    /// Programs may match these texts, because they are the values of `action` in log events. So
+    /// they keep their released words: "runs" are history files, and "sealing" is flushing.
     public var description: String {
         switch self {
         case .log: "writing the log"
@@ -52,9 +58,11 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
 
 /// A sign of life from work that has not ended yet.
 public enum DiskProgress: Hashable, Sendable {
+    /// A lane has advanced. That is the thread for `DiskWork.log`, or the one for `writing`.
     case lane(StorageLane)
     case work(WorkID)
-    /// One read of a reader took this long, without any wait in a queue. See `ofRead`.
+    /// A reader thread took this long for one piece of a read, without any wait in a queue.
+    /// `ofRead` decides what counts as slow.
     case slowRead(Duration)
     /// The shell began to measure the disk, or does so again after an error.
     case measurementBegan
@@ -67,7 +75,7 @@ public struct DiskStall: Hashable, Sendable {
     public let since: Instant
 }
 
-/// The begin and the end of a stall, with how long the work has stood still.
+/// The beginning and the end of a stall, with how long the work has stood still.
 public enum DiskObservation: Hashable, Loggable {
     case stalled(DiskWork, Duration)
     case resumed(DiskWork, Duration)

@@ -2,9 +2,11 @@ import Base
 import LogStorage
 import Replication
 
-/// Replicas that wait until the log is durable, in the order of its batches.
+/// Replicas that wait until their records in the write-ahead log are durable, in the order of the
+/// log's batches.
 struct DurabilityQueue: Sendable {
     private struct Wait: Sendable {
+        /// Identifies the batch of the write-ahead log that has the awaited records.
         var token: StorageToken
         var group: ReplicaGroupID
         var awaited: AwaitedRecords
@@ -12,6 +14,7 @@ struct DurabilityQueue: Sendable {
     }
 
     private var waiting: [Wait] = []
+    /// The index of the first element of `waiting` that has not been taken.
     private var head = 0
 
     mutating func wait(
@@ -19,7 +22,8 @@ struct DurabilityQueue: Sendable {
         at now: Instant
     ) {
         var since = now
-        // A later write of the same group in the same batch includes the earlier one.
+        // Two writes of a group in one batch become durable together, and Raft needs to hear only
+        // of the later one.
         if let last = waiting.last, waiting.count > head, last.token == token, last.group == group,
             case .write = last.awaited, case .write = awaited
         {
@@ -29,7 +33,7 @@ struct DurabilityQueue: Sendable {
         waiting.append(Wait(token: token, group: group, awaited: awaited, since: since))
     }
 
-    /// When the oldest of them began to wait; nil if none waits.
+    /// When the oldest wait began; nil if none waits.
     var oldestWait: Instant? { head < waiting.count ? waiting[head].since : nil }
 
     /// The group's replica was removed.

@@ -3,13 +3,14 @@ import LogStorage
 import Replication
 import Settings
 
-/// A disk that fills up. The log has a reserve; everything else waits until there is space.
+/// Handles a disk that fills up. The write-ahead log goes on in its *reserve*, which is a few spare
+/// segments that were allocated in advance. All other writes wait until there is space.
 extension NodeStorage {
     /// After the disk has refused a write, it counts as full for this long, whatever free space it
     /// reports. That figure does not always include quotas.
     private static var refusalDelay: Duration { .seconds(10) }
 
-    /// Snapshots that had no space, each with its replica and bytes.
+    /// Snapshots that had no space, each with its replica and its size.
     typealias PostponedSnapshots = SortedMap<ReplicaGroupID, (replica: ReplicaID, bytes: Int)>
 
     /// The shell measured the disk.
@@ -25,6 +26,7 @@ extension NodeStorage {
         isLow = lacksInodes || space.lacksBytes(segmentBytes: segmentBytes, after: before)
         for (group, snapshot) in postponed where hasRoom(for: snapshot.bytes) {
             postponed[group] = nil
+            // If a split or a rebuild has created the group, save its initial state.
             if let successor = successors[group] {
                 save(successor.image.material, of: successor.as)
             } else {
@@ -45,7 +47,7 @@ extension NodeStorage {
         return log.isReserveInUse
     }
 
-    /// Nil unless the level has changed since the last call.
+    /// The observation of a new `level`; nil unless the level has changed since the last call.
     mutating func takeNewLevel() -> Observation? {
         guard level != reportedLevel else { return nil }
         reportedLevel = level
@@ -61,8 +63,9 @@ extension NodeStorage {
     /// Whether a new file of this size fits, as far as is known.
     package func hasRoom(for bytes: Int) -> Bool { bytes < log.freeBytes }
 
-    /// The disk had no space for the directives before `token`, which is not a token of the log.
-    /// The files that they have begun are removed.
+    /// The disk had no space for the sequence of directives that `token` identifies. That is never
+    /// an append to the log, which has its reserve. The files that these directives have begun are
+    /// removed.
     package mutating func ranOutOfSpace(_ token: StorageToken, at now: Instant) {
         watch.ended(token)
         fullUntil = now + Self.refusalDelay
@@ -73,6 +76,7 @@ extension NodeStorage {
         case .log: unreachable("\(token) belongs to the log, which has a reserve")
         case .history: break
         case .maintenance: log.didRunOutOfSpace(token, into: &steps)
+        // The write was of the file `marks`, which records how far the peers' logs have reached.
         case .snapshot where token == savingMarks:
             (savingMarks, waitingMarks) = (nil, nil)
             directives.append(.marksPostponed)

@@ -4,12 +4,15 @@ internal import NodeRoster
 
 /// What a node finds at its start about its place in the cluster.
 struct StartingPoint {
+    /// The file `marks`. It has the number of this node's write-ahead log, which rises each time
+    /// that the node begins a new log, and records how far the peers' logs have reached.
     let marks: LogMarks?
     let roster: Roster
     let clusterID: ClusterID
 
-    /// Reads the file `marks`. A damaged file is as good as none: peers still remember, and the
-    /// tree has the node list.
+    /// Reads the file `marks`. A damaged file is treated as missing. The node can do without it:
+    /// its peers still remember how far its log had reached, and the coordination tree has the node
+    /// list.
     init(_ recovery: Recovery, in stored: StoredFiles, into directives: inout [NodeDirective]) {
         var found: (marks: LogMarks?, roster: Roster) = (nil, Roster())
         do throws(DecodeFailure) {
@@ -22,6 +25,7 @@ struct StartingPoint {
             directives.append(.observe(.damaged(LogMarks.damage(error))))
         }
         (marks, roster) = found
+        // A log that was used without a cluster id comes from a release before such ids (`legacy`).
         clusterID = recovery.log.clusterID.completed(by: marks?.clusterID ?? .unknown)
             .completed(by: recovery.hasActed ? .legacy : .unknown)
     }
@@ -32,8 +36,9 @@ extension RollbackGuard {
         _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
         at now: Instant
     ) {
-        // If the marks have a verdict and the log has no votes or entries, they describe the
-        // previous log, which was set aside.
+        // `isNumbered` means that the file `marks` belongs to the present log. A verdict in that
+        // file says that a log was found to be rolled back to an older copy. If the present log has
+        // no votes or entries, the verdict is about the previous log, which was set aside.
         let isNumbered = point.marks != nil && point.marks?.verdict == nil && !recovery.isNew
         let isUsed = recovery.hasActed || isNumbered
         var start = Circumstances()
@@ -55,7 +60,7 @@ extension RecoveredGroup {
 
 extension Recovery {
     /// Whether the log holds votes or entries. A log without them counts as new, because its
-    /// process may have ended before the log got its number.
+    /// process may have ended before it saved the number of that log in the file `marks`.
     var hasActed: Bool {
         groups.values.contains { $0.term > .zero || $0.hasData }
     }

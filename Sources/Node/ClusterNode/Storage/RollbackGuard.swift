@@ -7,12 +7,13 @@ import Settings
 /// disk returned after a new one.
 ///
 /// Such a node has forgotten votes and entries that it acknowledged, so it must not vote. Its peers
-/// remember how far its log reached, because every frame between nodes says so. They also save that
-/// in their file `marks`, so most of it survives their own restarts. For example, n2 starts from
-/// yesterday's disk image, whose log ends at frame 500. n1 remembers frame 900, and tells n2 so.
+/// remember how far its log reached, because every message between nodes says so. They also save
+/// that in their file `marks`, so most of it survives their own restarts. A log's length is counted
+/// in *frames*, its units of writing. For example, n2 starts from yesterday's disk image, whose log
+/// ends at frame 500. n1 remembers frame 900, and tells n2 so.
 ///
-/// - A node takes part only when its running peers have told what they remember, or after
-///   `answerTimeout`.
+/// - A node takes part, which means that it votes and acknowledges entries, only when its running
+///   peers have told what they remember, or after `answerTimeout`.
 /// - If one of them remembers more than the log has, the node sets its log aside ("leaves" it) and
 ///   starts again with an empty one. Its groups then give it new replicas.
 /// - That peer may be wrong, or most nodes may have been rolled back together. So from format 4 on
@@ -21,32 +22,36 @@ import Settings
 /// - An empty log gets a number that no earlier log of this node had, so that an old disk is
 ///   recognized. A log that has replicas but no number is set aside if a peer remembers any
 ///   numbered one: it may be a copy from before these replicas voted.
-/// - A node that finds the opposite, peers that have gone on with an older disk, keeps its log and
-///   takes no part: it may be the only one with what they forgot.
+/// - A starting node may find that a peer was rolled back, and has voted or stored entries since.
+///   The node then keeps its log and takes no part ("stands aside"): it may be the only one with
+///   what that peer forgot.
 package struct RollbackGuard: Sendable {
     package enum Phase: Hashable, Sendable {
+        /// The node waits for its peers to tell what they remember.
         case asking(until: Instant)
-        /// The number of a new log is being saved.
+        /// The number of a new log is being saved in the file `marks`.
         case numbering
         case takingPart
         /// This log was rolled back, and some groups may still need it.
         case waiting
         /// This log was rolled back: the node is about to start again without it.
         case leaving
-        /// Others went on with an older disk, or this node has founded a second cluster by mistake.
-        /// Operators have to choose.
+        /// A rolled-back peer has taken part again, or this node has founded a second cluster by
+        /// mistake. An operator has to choose which data to keep.
         case standingAside
     }
 
     package enum Directive: Equatable, Sendable {
+        /// Write the file `marks`, and then call `didSave` or `couldNotSave`.
         case save(LogMarks)
+        /// The node may now vote and acknowledge entries.
         case takePart
-        /// A peer remembers more of this node's log than it has.
+        /// Set the log aside, because a peer remembers more of it than it has.
         case leaveLog(RollbackVerdict)
         /// A peer remembers more of the log than it has, but the node keeps the log for now.
         case wait(RollbackVerdict)
-        /// The operator's order to use the log takes effect. The replicas of these groups must go
-        /// all the same: their leaders know that they had more.
+        /// The operator's order to use the log takes effect. This node's replicas of these groups
+        /// must still be removed, because their leaders know that they had more entries.
         case keepLog(except: [ReplicaGroupID])
         /// The node has saved that it takes no part, and must restart.
         case restart
@@ -60,8 +65,8 @@ package struct RollbackGuard: Sendable {
         package var clusterID = ClusterID.unknown
         /// The groups of which the log has data.
         package var groups: [ReplicaGroupID] = []
-        /// The node would found a cluster. It first gives the members of an existing one the time
-        /// to call it.
+        /// The node would found a cluster. It first gives the nodes of an existing one the time to
+        /// connect to it.
         package var wouldFound = false
         /// An operator has ordered to use this log, whatever peers remember.
         package var keepsLog = false
@@ -77,19 +82,23 @@ package struct RollbackGuard: Sendable {
     /// seconds, do not look rolled back.
     private static let saveDelay: Duration = .seconds(10)
     static let reportInterval: Duration = .seconds(1)
-    /// Before a node uses a rolled-back log, the leaders get the time to release their groups.
+    /// Before a node uses a rolled-back log, the leaders get this time to say which groups no
+    /// longer need it.
     private static let keepDelay: Duration = reportInterval * 3
 
     package private(set) var phase: Phase
-    /// How far the log reached at the start. Its number is 0 until it has one.
+    /// The log's number and its last frame at the start. The number is 0 until a new log has got
+    /// one.
     package private(set) var began: LogMark
     /// When all peers are told again how far the log reaches.
     private(set) var nextReport: Instant
+    /// The content of the file `marks`, as it will be saved next.
     private var saved: LogMarks
     /// Whether the log was empty when this process began.
     private let isNew: Bool
     /// Whether the log has ids of replicas from an earlier process.
     private let hasReplicas: Bool
+    /// How far each peer's log has reached, as far as this node has heard.
     private var heard: SortedMap<NodeID, ReportedMark>
     /// What was known of a peer before a new process of it reported, as long as that process has
     /// not voted or stored anything. It may be a second process with the same id, whose reports
@@ -100,7 +109,8 @@ package struct RollbackGuard: Sendable {
     /// Whether the node is joining. It cannot ask its peers before it has the node list.
     private var isJoining: Bool
     private var wouldFound: Bool
-    /// The groups that may still need this log if it was rolled back, and those that do not.
+    /// The groups that may still need this log if it was rolled back, and those whose leaders have
+    /// said that they do not (`released`).
     private var groups: (needing: [ReplicaGroupID], released: [ReplicaGroupID])
     /// When an operator's order to use the log takes effect.
     private var keepAt: Instant?
@@ -148,7 +158,8 @@ package struct RollbackGuard: Sendable {
         phase == .waiting && keepAt == nil ? saved.verdict.map { ($0, groups.needing) } : nil
     }
 
-    /// Why the node stands aside, if its cluster has given way to an older one.
+    /// Why the node stands aside, if it has founded a second cluster although it belongs to an
+    /// older one.
     var secondCluster: RollbackVerdict? { phase == .standingAside ? saved.verdict : nil }
 
     package var takesPart: Bool { phase == .takingPart }
@@ -184,13 +195,14 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// A member of the cluster has called this empty node, which now asks it for the node list.
+    /// A member of the cluster has connected to this empty node, which now asks it for the node
+    /// list.
     package mutating func awaitRoster() { if isAsking { isJoining = true } }
 
     /// The node has founded a cluster although it belongs to another one.
     ///
-    /// The verdict's number is the nonce of the new cluster's id, so one `--keep-log` fits all its
-    /// nodes.
+    /// An operator who wants to keep the new cluster names the verdict's number with `--keep-log`.
+    /// That number is the nonce of the new cluster's id, so it is the same on all its nodes.
     package mutating func standAside(nonce: UInt64, caller: NodeID) {
         guard phase != .standingAside else { return }
         saved.verdict = RollbackVerdict(number: nonce, witness: caller, remembered: began)
@@ -207,6 +219,9 @@ package struct RollbackGuard: Sendable {
         return true
     }
 
+    /// The report for `node`: how far this node's log reaches, and what this node remembers of the
+    /// log of `node`.
+    ///
     /// - Parameter running: the processes that this node is connected to.
     func report(
         to node: NodeID, durableFrame: UInt64, hasRecorded: Bool,
@@ -228,6 +243,9 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
+    /// Compares a peer's report with this node's log, and with what this node remembers of the
+    /// peer's log.
+    ///
     /// - Parameters:
     ///   - peer: the process that reports.
     ///   - own: this process.
@@ -238,6 +256,7 @@ package struct RollbackGuard: Sendable {
     ) {
         rolledBackPeers.record(report, from: node, peer, at: now)
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
+        // Only what the peer remembers of an earlier process can show a rollback.
         if let remembered = report.ofReceiver, remembered.incarnation != own {
             var isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
             if isPlanted(.rollbackIgnored) { isBehind = false }
@@ -270,6 +289,9 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
+    /// Maintains `beforeNewProcess`. For example, a second process of n2 reports an empty log, and
+    /// then the first one, which has voted, reports again. What was known of n2 before the second
+    /// process then counts again.
     private mutating func recordProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport)
     {
         let isAnother = heard[node]?.incarnation != peer
@@ -282,8 +304,8 @@ package struct RollbackGuard: Sendable {
         }
     }
 
-    /// Every frame of a peer says how far its log is durable. It counts once the peer's process has
-    /// reported the log's number.
+    /// Every message of a peer says up to which frame its log is durable. That counts once the
+    /// peer's process has reported the log's number.
     package mutating func peerReached(
         _ frame: UInt64, _ node: NodeID, _ peer: Incarnation, at now: Instant
     ) {
@@ -314,6 +336,7 @@ package struct RollbackGuard: Sendable {
         decide()
     }
 
+    /// Ends the asking, in which no peer has remembered more than the log has.
     private mutating func decide() {
         if isNew {
             phase = .numbering
@@ -338,9 +361,13 @@ package struct RollbackGuard: Sendable {
 
     // MARK: A log that was rolled back
 
+    /// Acts on the finding that this node's log was rolled back: keeps the log for the groups that
+    /// may need it, or sets it aside.
     private mutating func judge(_ verdict: RollbackVerdict) {
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
-        // Set the log aside at once in an old format, whose leaders would never release it.
+        // Set the log aside at once if it was empty at the start. Do the same before format 4,
+        // where the cluster id has no nonce, and leaders never say that they no longer need the
+        // log.
         guard !isNew, saved.clusterID.nonce != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
@@ -353,6 +380,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.wait(verdict))
     }
 
+    /// Records the groups that no longer need the log, and sets the log aside after the last one.
     private mutating func release(_ released: [ReplicaGroupID]) {
         groups.released += groups.needing.filter(released.contains)
         groups.needing.removeAll(where: released.contains)
@@ -405,7 +433,7 @@ package struct RollbackGuard: Sendable {
     /// Saves the file `marks` again, because it is damaged.
     mutating func saveAgain(at now: Instant) { saveAt = now }
 
-    /// The newest marks are durable.
+    /// The newest content of the file `marks` is durable.
     package mutating func didSave() {
         if restartsWhenSaved { return directives.append(.restart) }
         guard phase == .numbering else { return }
@@ -413,7 +441,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.takePart)
     }
 
-    /// The disk had no space for the marks, so they are saved later. A node with a new log takes no
-    /// part until then.
+    /// The disk had no space for the file `marks`, so it is saved later. A node with a new log
+    /// takes no part until then.
     package mutating func couldNotSave(at now: Instant) { saveAt = now + Self.saveDelay }
 }

@@ -7,6 +7,7 @@ import Settings
 struct WantedVoters: Sendable {
     private let roster: SortedMap<NodeID, NodeRecord>
     private let replicas: Int?
+    /// The assigned voters of the coordination group.
     private let coordinators: [NodeID]
 
     init(_ tables: ClusterTables) {
@@ -29,21 +30,26 @@ struct WantedVoters: Sendable {
 
 /// What the node list and the settings expect of nodes and groups.
 extension ClusterTables {
-    /// Whether an operator has drained the node, or removes it.
+    /// Whether an operator has drained the node, or is removing or has removed it.
     func isDrained(_ node: NodeID) -> Bool { roster[node]?.state ?? .active != .active }
 
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
-    /// The groups that should serve: no successor that has no partitions yet, and no parent that
-    /// has given its own away. Nil until the tables have a node list.
+    /// The groups that should serve: during a split that is the parent until the controller has
+    /// written the new partition map into the tables, and the successors afterwards. Nil until the
+    /// tables have a node list.
     var plannedGroups: [PlannedGroup]? {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
         else { return nil }
+        // Both maps give the membership group of each partition: the first as the tables have it,
+        // and the second as this node routes its requests.
         let serving = Set(
             [GroupNumbers.coordination] + (publishedAccounts ?? accounts).membershipGroups)
         return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
+            // The voters that the group's leader has reported. Further nodes may be voters if a
+            // change of voters has not been reported yet.
             planned.lastVoters = voters[group.id] ?? []
             if format.has(.formerVoters) {
                 planned.possibleVoters =

@@ -6,7 +6,8 @@ import Placement
 import Replication
 import ZooKeeperWire
 
-// What a node reads below `/rookery` when it needs it, and does not keep in `ClusterTables`.
+// Reads those znodes below `/rookery` that a node looks up when it needs them, and does not keep in
+// `ClusterTables`.
 
 extension ReplicaSet {
     /// The registered nodes; nil without a replica of the tree. Leaves out what does not decode.
@@ -41,7 +42,9 @@ extension ReplicaSet {
 extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
     ///
-    /// - Parameter id: the cluster id, as far as this node knows it.
+    /// - Parameters:
+    ///   - id: the cluster id, as far as this node knows it.
+    ///   - newClusterNonce: the random nonce that completes `id` if that has none yet.
     init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newClusterNonce: UInt64) {
         self.init()
         clusterID = id.completed(by: ClusterID(origin: 0, nonce: newClusterNonce))
@@ -56,6 +59,7 @@ extension ControllerFacts {
         rules = replicas.readCoordination { $0.loggedRules }
     }
 
+    /// Copies the znode and all that are below it into `znodes`.
     private mutating func collect(_ path: ZnodePath, from machine: CoordinationMachine) {
         do throws(ZooKeeperError) {
             let (data, stat) = try machine.data(at: path, for: ClusterTables.reader)
@@ -71,7 +75,8 @@ extension ControllerFacts {
 }
 
 extension CoordinationMachine {
-    /// Nil if the znode is missing. The value is nil if it does not decode.
+    /// The decoded data of a znode, and its version. Nil if the znode is missing. The value is nil
+    /// if the data does not decode.
     func table<Value>(
         at path: ZnodePath, _ decode: (Bytes) throws(DecodeFailure) -> Value
     ) -> (value: Value?, version: Int32)? {

@@ -13,17 +13,20 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Follows the cluster's tables on every node, and writes them through this node's session.
+/// Follows the cluster's tables on every node, and writes them through this node's own ZooKeeper
+/// session.
 extension NodeInstance {
-    /// The format in force, as this node read it last.
+    /// The cluster format, as this node read it last.
     public var format: ClusterFormat { tables.format }
-    /// The format of new files. After a start, the log knows it before the tables are read.
+    /// The format of new files. The write-ahead log records it too, so after a start it is known
+    /// before the tables are read.
     public var diskFormat: ClusterFormat { max(storage.format, tables.format) }
     public var limits: MachineLimits { tables.limits(or: plan.settings) }
 
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
     public func rules(of group: ReplicaGroupID) -> MachineRules? { replicas.loggedRules(of: group) }
 
+    /// The voters and the leader that the group should have.
     public func assignment(of group: ReplicaGroupID) -> GroupAssignment? {
         tables.assignments[group]
     }
@@ -41,7 +44,7 @@ extension NodeInstance {
         let wasServed: Bool = tables.isServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables belongs to a cluster, even if the tables are too old to have a cluster
-        // id.
+        // id. `legacy` then stands for the missing id.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)
@@ -77,6 +80,7 @@ extension NodeInstance {
             tellRules(to: replicas.groups, at: moment)
             // A fenced node may not know the present limits yet.
             if !isFenced { observations += tables.reportIgnoredLimits(in: plan.settings) }
+        // The partition map in the tree has replaced that of the configuration file.
         case .firstMap: delivery.follow(tables.partitions, at: moment.monotonic)
         case .roster: router.nodesChanged(to: tables.nodes.map(\.id))
         case .undecodable(let path, let why): observations.append(.tableUndecodable(path, why))
@@ -98,6 +102,8 @@ extension NodeInstance {
         gateway.call { $0.ringDidChange(ring, at: moment, into: &$1) }
     }
 
+    /// Tells the replicas the rules that the tables ask for, so that each leader proposes a log
+    /// entry with these rules.
     mutating func tellRules(to groups: [ReplicaGroupID], at moment: Moment) {
         for group in groups {
             guard let rules = tables.wantedRules(plan, replicas: replicas) else { return }
@@ -113,7 +119,8 @@ extension NodeInstance {
         guard isUp != isFenced else { return }
         isFenced = isUp
         followClocks(at: moment)
-        // A node that stops ends its registration itself, which is no reason for a warning.
+        // A node that is shutting down ends its registration itself, which is no reason for a
+        // warning.
         if stopping?.leaveDeadline == nil { observations.append(isUp ? .fenced : .unfenced) }
         if isUp { revocations.fenced() } else { readRoster() }
         fenceGateway(at: moment)
@@ -179,7 +186,8 @@ extension NodeInstance {
 
     // MARK: The controller
 
-    /// The controller runs on the leader of the coordination group, which may have changed.
+    /// Starts or stops the controller on this node. It runs on the leader of the coordination
+    /// group, which may have changed.
     mutating func updateController(at moment: Moment) {
         let leads = leadsCoordination()
         if leads, controller?.read({ $0.isLeading }) == false {
@@ -191,8 +199,9 @@ extension NodeInstance {
         if !leads { updateControllerWatch(at: moment) }
     }
 
-    /// Lets the controller watch the tree on a node that may become the leader. Only a voter can. A
-    /// fenced node does not watch, because its replica of the tree may be outdated.
+    /// Lets the controller watch the tree on each voter of the coordination group. A voter that
+    /// becomes the leader then already knows for how long each node has been absent. A fenced node
+    /// does not watch, because its replica of the tree may be outdated.
     @inline(never) private mutating func updateControllerWatch(at moment: Moment) {
         let watches: Bool =
             !isFenced && tables.voters[GroupNumbers.coordination]?.contains(plan.node) == true
@@ -220,12 +229,13 @@ extension NodeInstance {
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
     }
 
-    /// Every node has a replica of the tree, so the leader of the coordination group sees which
-    /// nodes have stopped storing entries. Call it once a second.
+    /// Tells the controller which nodes have stalled. Every node has a replica of the tree, so the
+    /// leader of the coordination group sees which nodes have stopped storing entries. Call it once
+    /// a second.
     mutating func showStalledNodesToController(at moment: Moment) {
         let lagging =
             replicas.readCoordination { $0.raft.laggingMembers(at: moment.monotonic) } ?? []
-        // One check is not enough: just after an election, all followers seem to lag.
+        // A node must lag in two calls in a row: just after an election, all followers seem to lag.
         let lasting: [NodeID] = reconciler.call { state in
             defer { state.laggingNodes = lagging.map(\.node) }
             return lagging.map(\.node).filter(state.laggingNodes.contains)

@@ -7,11 +7,13 @@ import NodeReplicas
 import Placement
 import ZooKeeperWire
 
-/// What becomes of an operator's order to change the format, the settings or the last backup.
+/// What becomes of an operator's order to change one of the tables: the cluster format, the
+/// settings, or the time of the last backup.
 enum TableOrder: Sendable {
     /// Nothing has to be written.
     case answer(ChangeReply)
-    /// The reply comes when the write has finished, or at once if this node has no session.
+    /// The reply comes when the write has finished. If this node has no ZooKeeper session,
+    /// `withoutSession` is the reply at once.
     case write([MultiOperation], for: TableChange, withoutSession: ChangeReply)
 
     // MARK: The format
@@ -22,9 +24,11 @@ enum TableOrder: Sendable {
         tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
+        // The format that the audit log names as the goal of this order.
         let wanted = status.format < .oldestServed ? status.next : max(status.next, supported)
         let caller = Caller(connection, .upgrade(wanted))
-        // Right after its start, a node knows only the registrations of the earlier program.
+        // A node's registration says which formats it supports. Right after its start, this node
+        // may see only registrations from before its program was upgraded, even its own.
         guard status.newest >= supported else {
             let message = "this node has not registered since its start: ask again"
             return .answer(caller.refusal(503, "not_ready", message))
@@ -41,12 +45,13 @@ enum TableOrder: Sendable {
     }
 
     /// Writes the next format into `/rookery/format`. The cluster's id stays in it, because a node
-    /// with an empty disk takes a table without one for that of an older cluster. If there is none
-    /// yet, the controller adds it.
+    /// with an empty disk would take a table without an id for that of a cluster from an older
+    /// release. If there is no id yet, the controller adds it.
     ///
     /// This node's replica of the tree may lag, so the write checks that no node's registration has
     /// changed. A restarted node's new registration has the same znode version as its old one. So
-    /// the write also checks the node's record, which changes with its formats.
+    /// the write also checks the node's record in the node list, which changes when the node
+    /// supports other formats.
     static func raising(
         _ status: UpgradeStatus, _ tables: ClusterTables, tree: CoordinationMachine?
     ) -> [MultiOperation] {
@@ -58,7 +63,8 @@ enum TableOrder: Sendable {
             + [tables.writing(table.encoded(), to: RookeryPaths.format)]
     }
 
-    /// The reply once the format is written or not. The tables may not have it yet.
+    /// The reply when the write has ended. It names the new format itself, because this node's
+    /// copy of the tables may lag.
     static func reply(
         to format: ClusterFormat, _ error: ZooKeeperError?, _ status: UpgradeStatus,
         for connection: ConnectionID
@@ -72,7 +78,8 @@ enum TableOrder: Sendable {
 
     // MARK: The settings
 
-    /// Writes a limit into `/rookery/settings`. Every leader brings it into the log of its group.
+    /// Writes a limit into `/rookery/settings`. Each group's leader then copies the limit into its
+    /// group's log, so that all replicas switch at the same index.
     static func change(
         _ setting: SettingsStatus.Setting, from status: SettingsStatus, tables: ClusterTables,
         replicas: ReplicaSet, for connection: ConnectionID
@@ -100,6 +107,8 @@ enum TableOrder: Sendable {
             return .answer(caller.reply(status.encoded(), .unchanged))
         }
         table.limits[limit] = setting.value
+        // A group takes new settings only with a higher revision than its log has, so the new
+        // revision must also exceed those in the groups' logs.
         table.revision = max(table.revision, replicas.latestRevision) + 1
         return .write(
             [tables.writing(table.encoded(), to: RookeryPaths.settings)],
@@ -125,7 +134,7 @@ enum TableOrder: Sendable {
         )
     }
 
-    /// The reply once that time is written or not.
+    /// The reply when the write of that time has ended.
     static func replyToBackup(
         _ error: ZooKeeperError?, _ plan: NodePlan, for connection: ConnectionID
     ) -> ChangeReply {

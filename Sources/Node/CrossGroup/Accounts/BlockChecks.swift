@@ -7,13 +7,15 @@ public import Placement
 /// Holds back the acknowledgements of sends until the recipients' blocks are checked.
 ///
 /// The sender of a message learns which recipients are offline, but the acknowledgement must leave
-/// out those who hide this from the sender. A node that is no voter of a recipient's membership
-/// group has to ask that group. One query to each group is in flight at a time, and covers the
-/// acknowledgements that have collected meanwhile.
+/// out those who hide this from the sender, for example by a block. A voter of a recipient's
+/// membership group looks that up in its own replica. Any other node has no replica or may be far
+/// behind, so it has to ask that group. One query to each group is in flight at a time, and covers
+/// the acknowledgements that have collected meanwhile.
 ///
 /// Chats must keep working while a membership group is down. So after 100 ms an acknowledgement
 /// goes out without the unchecked recipients.
 public struct BlockChecks: Sendable {
+    /// An acknowledgement that is held back.
     public struct Held: Sendable {
         public let request: RequestID
         public var posted: Posted
@@ -24,7 +26,9 @@ public struct BlockChecks: Sendable {
         /// The recipients about whom nothing is known yet.
         fileprivate var unchecked: SortedMap<ReplicaGroupID, [UserID]>
 
-        /// - Parameter blocks: nil leaves out all recipients of the group.
+        /// Removes the group's recipients who hide from the sender.
+        ///
+        /// - Parameter blocks: nil if the group has not answered, which removes all its recipients.
         fileprivate mutating func check(_ group: ReplicaGroupID, against blocks: Set<UserBlock>?) {
             guard let users = unchecked.removeValue(forKey: group) else { return }
             let hidden = Set(
@@ -34,7 +38,8 @@ public struct BlockChecks: Sendable {
     }
 
     private static let timeout: Duration = .milliseconds(100)
-    private static let queryAnswersMaximum = 256
+    /// The most acknowledgements that one query covers.
+    private static let heldPerQueryMaximum = 256
 
     /// The oldest first.
     private var held: [Held] = []
@@ -77,7 +82,7 @@ public struct BlockChecks: Sendable {
         }
         return wanted.map { group, places in
             var pairs: [UserBlock] = []
-            for one in places.prefix(Self.queryAnswersMaximum).map({ held[$0] }) {
+            for one in places.prefix(Self.heldPerQueryMaximum).map({ held[$0] }) {
                 pairs += (one.unchecked[group] ?? []).map { UserBlock(by: $0, user: one.sender) }
                 asked[group] = one.number
             }
@@ -85,6 +90,7 @@ public struct BlockChecks: Sendable {
         }
     }
 
+    /// Takes a group's response, and returns the acknowledgements that are now fully checked.
     public mutating func takeChecked(
         by response: ClusterResponse, of group: ReplicaGroupID
     ) -> [Held] {
@@ -99,6 +105,7 @@ public struct BlockChecks: Sendable {
         return held.filter { $0.unchecked.isEmpty }
     }
 
+    /// Returns the acknowledgements that have waited too long, without their unchecked recipients.
     public mutating func takeLate(at now: Instant) -> [Held] {
         let count = held.prefix { $0.since + Self.timeout <= now }.count
         defer { held.removeFirst(count) }

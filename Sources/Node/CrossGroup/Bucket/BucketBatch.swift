@@ -3,7 +3,8 @@ import MessageWire
 import Messages
 import Settings
 
-/// One kind of work in the bucket (a `Chore`), for some attachment parts of one group.
+/// One kind of work (a `Chore`) in the S3 bucket for old attachments, for some attachment parts of
+/// one group.
 ///
 ///     read the owner ──▶ requests for each part, several at a time ──▶ propose what has succeeded
 ///
@@ -13,9 +14,15 @@ import Settings
 struct BucketBatch: Sendable {
     typealias Directive = BucketMaintenance.Directive
 
-    /// `claim` makes this cluster the owner of the bucket's prefix. `copy` uploads parts, and
-    /// `recopy` has them uploaded again. `cool` evicts the local copies of uploaded parts. `delete`
-    /// and `deleteAgain` are the two deletions of an object. `probe` reads an object to check it.
+    /// - `claim` makes this cluster the owner of the bucket's prefix.
+    /// - `copy` uploads parts.
+    /// - `recopy` makes uploaded parts that still have local copies count as not uploaded, because
+    ///   the prefix may have been emptied.
+    /// - `cool` orders the flush at which the nodes evict their local copies of uploaded parts. It
+    ///   first reads a sample of the objects.
+    /// - `delete` and `deleteAgain` are the two deletions of an object. The second, a day later,
+    ///   removes what a late upload may have recreated.
+    /// - `probe` reads an object to check it.
     enum Chore: Int, CaseIterable, Sendable {
         case claim, recopy, delete, deleteAgain, copy, cool, probe
 
@@ -29,10 +36,13 @@ struct BucketBatch: Sendable {
     let number: UInt64
     let work: Work
     let group: ReplicaGroupID
+    /// Differs each time that the bucket is turned on. The group refuses commands with another
+    /// epoch.
     let epoch: UInt64
-    /// How many parts were copied and waiting for eviction at a flush when the batch began.
+    /// When the batch began: the number of uploaded parts whose local copies were not evicted yet.
     let copiedCount: Int
     private let address: String
+    /// What the owner object contains if it names this cluster.
     private let owner: Bytes
     private var claim: OwnerClaim
     private var startedCount = 0
@@ -40,10 +50,12 @@ struct BucketBatch: Sendable {
     private var done: [AttachmentPart] = []
     private var isStopped = false
     private(set) var hasEnded = false
+    /// What is wrong with the owner object, if anything.
     private(set) var ownerFlaw: ObjectFlaw?
     /// The first part whose requests have gone wrong.
     private(set) var flawed: (part: AttachmentPart, flaw: ObjectFlaw)?
-    /// A part that no replica has supplied. It does not stop the others.
+    /// A part that was to be uploaded, but could not be loaded intact from any replica. The batch
+    /// goes on with the other parts.
     private(set) var unreadable: AttachmentPart?
 
     init(
@@ -64,6 +76,10 @@ struct BucketBatch: Sendable {
 
     mutating func stop() { isStopped = true }
 
+    /// Takes the result of a directive, and returns the next ones.
+    ///
+    /// - Parameter place: the part's index in `work.parts`; nil for the owner check and the
+    ///   proposal.
     mutating func handle(_ event: BucketMaintenance.Event, at place: Int?) -> [Directive] {
         switch (event, place) {
         case (.answered(let result, _), nil) where work.chore == .claim:
@@ -71,9 +87,11 @@ struct BucketBatch: Sendable {
         case (.answered(let result, let expiry), nil):
             return proceed(given: flaw(ofOwner: result) ?? expiry.map(ObjectFlaw.init(expiry:)))
         case (.answered(let result, let expiry), let place?):
+            // An uploaded part is read back before it counts as copied.
             if result == .done, work.chore == .copy {
                 return [request(.read(key: work.parts[place].objectKey), for: place)]
             }
+            // `expiry` is set if the bucket says that a lifecycle rule will delete the object.
             let announced = work.chore.deletes ? nil : expiry.map(ObjectFlaw.init(expiry:))
             if let flaw = flaw(of: result, for: work.parts[place]) ?? announced {
                 (flawed, isStopped) = (flawed ?? (work.parts[place], flaw), true)
@@ -164,6 +182,7 @@ struct BucketBatch: Sendable {
         return request(work.chore.deletes ? .delete(key: key) : .read(key: key), for: place)
     }
 
+    /// The command that records in the group's log what the batch has achieved.
     private var conclusion: BucketCommand.Step? {
         switch work.chore {
         case .claim: isStopped ? nil : .claimed

@@ -3,13 +3,16 @@ import MessageWire
 import Messages
 import Settings
 
-/// Chooses the next `BucketBatch` of one group that this node leads, and remembers failures.
+/// Chooses the next work in the S3 bucket (a `BucketBatch`) for one group that this node leads, and
+/// remembers failures. The group's `BucketLedger` lists the parts that wait for each kind of work.
 ///
 /// The kinds of work (chores) run in rotation, and each has its own delay after a failure. So a
 /// full bucket does not stop deletions. A chore goes through its list of attachment parts in
 /// passes, so a part that always fails delays no other.
 ///
-/// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush.
+/// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush. A
+/// probe reads an object to see whether the bucket still has it. To claim the bucket is to write an
+/// *owner object*, which says that this cluster owns the configured prefix of object keys.
 struct BucketSchedule: Sendable {
     private typealias Chore = BucketBatch.Chore
 
@@ -25,21 +28,26 @@ struct BucketSchedule: Sendable {
     private static let batchPartsMaximum = 64
     /// With this many copied parts, eviction begins early. That bounds the work of one flush.
     private static let cooledPartsMaximum = 8_192
+    /// If parts are waiting and none has moved for this long, the bucket is reported as failing.
     private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
 
+    /// Differs each time that the bucket is turned on for the group.
     let epoch: UInt64
     private(set) var report: BucketReport
     private let settings: BucketSettings
     /// The current pass of each chore.
     private var passes: [Pass]
     private var lastChore = Chore.probe
+    /// Whether the chore `cool`, which orders a flush, must run before further parts are copied.
     private var wantsFlush = false
     /// When the local copies of the copied parts are evicted even if the pass has not ended.
     private var coolingDeadline: Instant
     /// The earliest time at which to order a flush for old parts that are not flushed yet.
     private var nextQuietFlush: Instant
+    /// When to count `report.waitingBytes` again.
     private var nextCount: Instant
     private var lastProgress: Instant
+    /// A part that could not be copied, because no replica has supplied its bytes.
     private var unreadable: AttachmentPart?
     private var needsRecopy = false
     var failedProbes = FailedProbes()
@@ -76,8 +84,12 @@ struct BucketSchedule: Sendable {
         if machine.bucketLedger?.copied.isEmpty == false { needsRecopy = true }
     }
 
-    /// - Parameter probeFailure: the worst level among all groups of the node, since all of them
-    ///   use one prefix in the bucket.
+    /// Returns the work of the next chore in the rotation that has some.
+    ///
+    /// - Parameters:
+    ///   - mayDelete: false while a backup is being made.
+    ///   - probeFailure: the worst result of the probes of all groups of the node, since all of
+    ///     them use one prefix in the bucket. After a failure, no part is copied or evicted.
     mutating func next(
         in machine: MessageMachine, mayDelete: Bool, probeFailure: FailedProbes.Level,
         at now: Moment
@@ -96,7 +108,8 @@ struct BucketSchedule: Sendable {
         return nil
     }
 
-    /// Nil if the chore has nothing to do.
+    /// The parts for the chore's next batch; nil if the chore has nothing to do. An empty list
+    /// means that the chore runs, but needs no parts.
     private mutating func parts(
         for chore: Chore, _ ledger: BucketLedger, _ machine: MessageMachine, at now: Moment
     ) -> [AttachmentPart]? {
@@ -136,7 +149,7 @@ struct BucketSchedule: Sendable {
             return [copied, machine.coldPart(seed: seed)].compactMap(\.self)
         case .probe:
             guard isProbeDue || failedProbes.needsProbe else { return nil }
-            // Without a part, the batch still checks the owner.
+            // Without a part, the batch still checks the owner object.
             return (failedProbes.failedPart ?? machine.coldPart(seed: seed)).map { [$0] } ?? []
         }
     }
@@ -160,8 +173,9 @@ struct BucketSchedule: Sendable {
         return parts
     }
 
-    /// Returns the next parts that are due, or ends the pass. If a failure has made the pass skip
-    /// parts, the next pass begins without a rest.
+    /// Returns the next parts that are due, or else ends the pass and returns nil. The next pass
+    /// begins at `rest`, but does not wait for that time if a failure has made this pass skip
+    /// parts.
     private mutating func continuePass(
         of chore: Chore, _ list: TimedParts, restingUntil rest: Instant,
         isDue: (AttachmentPart, WallTime) -> Bool

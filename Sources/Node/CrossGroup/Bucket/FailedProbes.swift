@@ -2,17 +2,26 @@ import Base
 import MessageWire
 import Messages
 
-/// The signs that the bucket is unhealthy, as the leader of one group has seen them.
+/// The signs that the S3 bucket is unhealthy, as the leader of one group has seen them. A probe
+/// reads the object of an attachment part, to see whether the bucket still has it.
+///
+/// An object's flaw is *definite* if the bucket's answer shows that the object is missing, has
+/// other bytes or will be deleted. It is *confirmed* if two reads in a row find a flaw, and
+/// *certain* if both flaws were definite.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
+        /// Nothing has failed.
         case absent
-        /// An object has failed a read. No part is copied or evicted until it has been read again.
+        /// An object has failed a read. No part is uploaded or evicted until that object has been
+        /// read again.
         case raised
-        /// The failure is confirmed. In addition, parts that are not evicted yet must be copied
-        /// again.
+        /// The failure is confirmed. In addition, uploaded parts that are not evicted yet must be
+        /// uploaded again.
         case confirmed
     }
 
+    /// What is wrong with the object `owner`, which names the cluster that owns the bucket's
+    /// prefix.
     private var ownerFlaw: ObjectFlaw?
     /// The part whose object has failed. It is probed until the object is intact, or until nothing
     /// relies on it.
@@ -39,8 +48,13 @@ struct FailedProbes: Sendable {
             || isCold && failedPartFlaw?.isCertain == true
     }
 
+    /// Begins to probe a part that a download has found lost, unless another part has failed
+    /// already.
     mutating func adopt(_ part: AttachmentPart) { failedPart = failedPart ?? part }
 
+    /// Takes the outcome of a batch of requests to the bucket. A part has failed if its object
+    /// should be intact but is not, or if a lifecycle rule will delete the object. A successful
+    /// probe of that part ends the failure.
     mutating func record(_ batch: BucketBatch) {
         ownerFlaw = batch.ownerFlaw?.following(ownerFlaw)
         if let (part, flaw) = batch.flawed, batch.work.chore.verifies || flaw.kind == .expiring {
@@ -54,8 +68,9 @@ struct FailedProbes: Sendable {
         }
     }
 
-    /// Forgets the failed part once nothing relies on its object. A local part whose object has an
-    /// expiry rule is not forgotten, or the leader would upload it again and again.
+    /// Forgets the failed part once nothing relies on its object. A part that is still local is not
+    /// forgotten if a lifecycle rule of the bucket would delete its object, or the leader would
+    /// upload it again and again.
     mutating func dropNeedlessFailedPart(in machine: MessageMachine, _ ledger: BucketLedger) {
         guard let part = failedPart, machine.standing(of: part) != .cold,
             !ledger.copied.contains(part),

@@ -19,11 +19,13 @@ struct ObjectFlaw: Sendable {
 
     init(_ kind: Kind, _ cause: String) { (self.kind, self.cause) = (kind, cause) }
 
+    /// - Parameter expiry: the bucket's announcement that a lifecycle rule will delete the object.
     init(expiry: String) {
         self.init(.expiring, "a rule of the bucket deletes its objects: \(expiry)")
     }
 
-    /// Whether the bucket itself has said that the object is gone, or will be.
+    /// Whether the bucket's answer has shown the flaw. A failed request says nothing about the
+    /// object.
     var isDefinite: Bool { kind != .unreadable }
 
     /// Combines this flaw with that of the previous read. An object that is certainly lost stays so

@@ -4,7 +4,8 @@ public import MessageWire
 /// How far a member has received and read a chat, with the calls that wait until this is committed.
 public struct CollectedMark: Hashable, Sendable {
     public fileprivate(set) var mark: Mark
-    /// A `mark` frame has no answer, and so adds nothing here.
+    /// The API calls that wait for this mark. A `mark` frame on a WebSocket has no answer, and so
+    /// adds nothing here.
     fileprivate(set) var calls: [RequestID]
 
     public init(_ mark: Mark, calls: [RequestID] = []) {
@@ -18,10 +19,13 @@ public struct CollectedMark: Hashable, Sendable {
 ///
 /// A sender waits for the delivery or read receipt, so a single mark should leave at once. But a
 /// thousand members who read one message should not cause a thousand log entries. So a mark waits
-/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy. A group
-/// is busy if it has got a command with several marks in this interval. The marks of busy groups
-/// leave when the interval ends, by default after 20 ms.
+/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy.
+///
+/// Time is divided into intervals. An interval lasts a tenth of `intervalMaximum` (by default
+/// 20 of 200 ms), and longer under load. A group that gets a command with several marks is busy,
+/// and its further marks wait until the interval ends.
 struct MarkCollector: Sendable {
+    /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
         var user: UserID
@@ -34,7 +38,7 @@ struct MarkCollector: Sendable {
     }
 
     /// Each mark in an interval adds this much to the length of the next interval. So the interval
-    /// grows as long as a node gets more than 4,000 marks a second.
+    /// grows, up to `intervalMaximum`, as long as a node gets more than 4,000 marks a second.
     private static let intervalPerMark: Duration = .microseconds(250)
     /// A command must not grow with the number of readers.
     private static let commandMarksMaximum = 4_096
@@ -90,7 +94,7 @@ struct MarkCollector: Sendable {
     private mutating func beginInterval(at now: Instant) {
         let (shortest, grown) = (intervalMaximum / 10, Self.intervalPerMark * addedCount)
         intervalEnd = now + min(max(shortest, grown), intervalMaximum)
-        // A node with so many marks treats all groups as busy.
+        // If there were enough marks to lengthen the interval, all groups wait for its end.
         if grown > shortest { pauseEnd = intervalEnd }
         addedCount = 0
         busyGroups.removeAll(keepingCapacity: true)

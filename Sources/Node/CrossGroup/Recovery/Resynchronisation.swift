@@ -3,17 +3,20 @@ import ClusterRequests
 import Membership
 import MembershipWire
 
-/// After a recovery, makes one membership group send another one fresh copies of all facts that the
-/// receiver has from it.
+/// After a recovery, two membership groups may disagree, because either may have lost log entries.
+/// So this makes one of them resend all that the other should know from it, such as blocks between
+/// their users.
 ///
-///     timeline ──a loss since the last agreement──▶ resynchronising ──▶ agree ──▶ done
-///
-/// Every request may be retried. The facts travel as cross-partition commands, which the
-/// `CrossPartitionDispatcher` delivers.
+/// The data travels as cross-partition commands, which the `CrossPartitionDispatcher` delivers.
+/// This type goes through the cases of `Stage` in their order. If neither group has lost entries
+/// since they last agreed, it is done after the first. Every request may be retried.
 package struct Resynchronisation: Sendable {
     private enum Stage: Sendable {
+        /// Asks for the receiver's timeline, which shows whether a loss needs repair.
         case timeline
+        /// The sender queues those commands, a page at a time, from this position in its tables on.
         case resynchronising(from: UInt64, Timeline)
+        /// The sender records that the two groups agree as of this timeline of the receiver.
         case agree(Timeline)
         case done
     }
@@ -23,7 +26,8 @@ package struct Resynchronisation: Sendable {
 
     package init(to receiver: GroupShare) { self.receiver = receiver }
 
-    /// The same request until `take` has accepted its answer; nil when all is done.
+    /// The next request. It stays the same until `take` has accepted its answer, and is nil when
+    /// all is done.
     package func request(of sender: ReplicaGroupID) -> ClusterRequest? {
         switch stage {
         case .timeline: .lookUpIn(.partition(.timeline), receiver.group)

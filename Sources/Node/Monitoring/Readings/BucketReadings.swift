@@ -7,11 +7,13 @@ import Messages
 import NodeReplicas
 import Replication
 
-/// What a node knows of the bucket for old attachments.
+/// What a node knows of the S3 bucket for old attachments.
 struct BucketReadings: Sendable {
+    /// A failure is critical if the bucket has lost the only copy of a part, or is going to.
     typealias Failure = (cause: String, since: Instant, isCritical: Bool)
 
-    /// The node's groups with a bucket, except those that another node leads.
+    /// The node's message groups that use a bucket. A group that another node leads is left to that
+    /// node's report.
     let groups: [BucketStatus.Group]
     /// The oldest critical failure, or else the oldest failure. One is enough, because the groups'
     /// failures mostly have the same cause.
@@ -26,7 +28,8 @@ struct BucketReadings: Sendable {
                 replicas.isLeader(of: group) || replicas.leader(of: group) == nil,
                 replicas.end(of: group) == nil
             else { return nil }
-            // The report's count can be some seconds older than the summary.
+            // Waiting bytes are old enough for the bucket, but still on the disks. Their count can
+            // be some seconds older than the summary, so it may exceed what is on the disks now.
             let counted = reports.first { $0.group == group }?.waitingBytes ?? 0
             let waiting = min(counted, summary.localBytes)
             return BucketStatus.Group(group, summary, waitingBytes: UInt64(waiting))

@@ -10,36 +10,47 @@ import Peering
 import Placement
 import Settings
 
-/// The state and the counters of a node's components at one moment. The samples, the symptoms and
-/// the metrics are made from them.
+/// The state and the counters of a node's components at one moment. Monitoring derives its rates,
+/// its signs of trouble (symptoms) and the metrics from these readings.
 ///
-/// The initializer reads the components that have modules of their own, and the node sets the
-/// variables. Do not keep readings: the next change of a replica would copy its state.
+/// The initializer reads the components that this module can import, and `NodeInstance` then sets
+/// the `var` properties. Do not store a value of this type: it shares the replicas' memory, so the
+/// next change of a replica would copy that replica's whole state.
 public struct NodeReadings: Sendable {
     let moment: Moment
     public let status: NodeStatus
     let replicas: ReplicaSet
     let hooks: HookDispatcher
+    /// By hook: the last failure to deliver a notice about an account.
     let noticeFailures: SortedMap<String, HookFailure>
     let pushServices: [PushServiceState]
     let mailProblem: String?
     let bucket: BucketReadings
+    /// The statistics of the app's checks of messages.
     let checks: CheckStatistics
     let counters: GatewayCounters
     let traffic: GatewayTraffic
+    /// The history files and attachment parts that each replica lacks.
     let shortfalls: [HistoryShortfall]
+    /// History files and attachment parts that the node keeps only because its copies may be the
+    /// last ones in the cluster.
     let keptHistory: [HistoryFile]
 
     public var settings: NodeSettings = NodeSettings()
     /// The formats that this program reads, and the commit from which it was built.
     public var formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
     public var commit: String?
+    /// What only the shell knows, such as the process's memory and its certificates.
     public var vitals: NodeVitals = NodeVitals()
     public var isFenced: Bool = false
+    /// The requests to replica groups that wait in this node's router.
     public var requestsWaiting: Int = 0
 
+    /// How many segment files the write-ahead log has.
     public var segmentsCount: Int = 0
-    /// Nil until the shell has measured it.
+    /// The disk's space; nil until the shell has measured it. `usableBytes` is what new files can
+    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether `freeBytes` is low.
+    /// Even if it is not, the disk can refuse writes, for example because of a quota.
     public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
     public var spaceLevel: NodeStatus.Disk = .ample
     /// The size of the log, the snapshots, the history files and the attachments.
@@ -47,22 +58,25 @@ public struct NodeReadings: Sendable {
     public var refusesUploads: Bool = false
     /// The free inodes, if they are too few.
     public var scarceInodes: Int?
+    /// The kinds of disk work that make no progress.
     public var stalls: [(work: String, since: Instant)] = []
     public var slowReads: Symptom?
     public var slowSyncs: Symptom?
 
-    /// The links to the other nodes, except removed ones. `silences` says for how long each silent
-    /// node has been silent.
+    /// The links to the other nodes, except removed ones.
     public var links: [PeerLinkStatus] = []
+    /// The peers that have sent nothing lately, and for how long. The time is zero for a peer that
+    /// is not connected.
     public var silences: [(node: NodeID, time: Duration)] = []
     /// The peers that are connected and not silent.
     public var heardPeers: [NodeID] = []
     public var roundTrips: [(node: NodeID, time: Duration)] = []
     public var longestRoundTrip: Duration = .zero
+    /// The messages and connections from other nodes that were dropped, by reason.
     public var dropped: [DroppedCount] = []
     /// How far the time that all nodes agree on is ahead of this node's clock.
     public var clockOffsetMilliseconds: Int64 = 0
-    /// The only peer whose clock this node knows; nil if there are more, or none.
+    /// The peer with whose clock this node compares its own, if it knows the clock of exactly one.
     public var onlyOtherClock: NodeID?
     public var agreedTime: WallTime {
         WallTime(milliseconds: moment.wall.milliseconds &+ clockOffsetMilliseconds)
@@ -74,10 +88,12 @@ public struct NodeReadings: Sendable {
     public var withoutBackupSince: WallTime?
     /// This node's state in the cluster's node list.
     public var rosterState: NodeRecord.State = .active
-    /// The groups that should serve. Nil until the tables name them; `groupsOfFile` counts until
-    /// then.
+    /// The replica groups that should exist according to the cluster's tables; nil until the tables
+    /// name them.
     public var planned: [PlannedGroup]?
+    /// The replica groups of the configuration file, which are used while `planned` is nil.
     public var groupsOfFile: [GroupPlan] = []
+    /// The replica moves, node removals and splits that are in progress.
     public var changes: [RunningChange] = []
     /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.
     public var findings: [Symptom] = []

@@ -1,7 +1,7 @@
 import Base
 
-/// Measures the time from a proposal to its apply at the leader, for one batch of each group at a
-/// time.
+/// Measures how long it takes from the proposal of a batch of commands until the leader has applied
+/// it. In each group, one batch at a time is measured.
 public struct CommitTimer: Sendable {
     private(set) var durations = Histogram()
     @usableFromInline private(set) var batches = SortedMap<
@@ -15,7 +15,10 @@ public struct CommitTimer: Sendable {
         batches[group] = (last, now)
     }
 
-    /// - Parameter applied: what the leader has applied; nil if the replica no longer leads.
+    /// Records the batch's duration if the leader has applied the whole batch by now.
+    ///
+    /// - Parameter applied: what the leader has applied. Nil if the replica no longer leads, which
+    ///   discards the measurement.
     public mutating func end(_ group: ReplicaGroupID, applied: LogIndex?, at now: Instant) {
         guard let (last, since) = batches[group] else { return }
         if let applied {

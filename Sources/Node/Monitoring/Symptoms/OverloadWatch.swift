@@ -3,9 +3,11 @@ import Base
 
 /// Tells a lasting overload from a burst, by the seconds in which this node has shed load.
 ///
-/// Requests that a client's own limits refuse are not shed, so they never count.
+/// To shed load is to refuse requests because the node or a group's leader cannot keep up. Requests
+/// that are refused by a client's own rate limits do not count.
 package struct OverloadWatch: Sendable {
     private struct Sample: Sendable {
+        /// Whether this node could not keep up with reading its own clients.
         let isBehind: Bool
         let isShedding: Bool
     }
@@ -26,9 +28,9 @@ package struct OverloadWatch: Sendable {
     /// Call it once a second.
     ///
     /// - Parameters:
-    ///   - gatewayCount: all that the node has shed since its start because it was behind.
-    ///   - routerCount: all requests that it has refused because a leader had no room.
-    ///   - isBehind: whether it cannot keep up with reading its own clients.
+    ///   - gatewayCount: the load that the node has shed since its start because it was behind.
+    ///   - routerCount: the requests that it has refused because a group's leader was too slow.
+    ///   - isBehind: whether the node cannot keep up with reading its own clients.
     package mutating func record(
         shedByGateway gatewayCount: UInt64, byRouter routerCount: UInt64, isBehind: Bool
     ) {
@@ -40,8 +42,9 @@ package struct OverloadWatch: Sendable {
         samples.append(Sample(isBehind: wasBehind, isShedding: isShedding))
     }
 
-    /// The symptom of a lasting overload, if there is one. If it is mostly the router that sheds
-    /// load, the groups' leaders are the bottleneck, so the symptom does not name this node.
+    /// The symptom of a lasting overload, if there is one. If this node was behind in fewer than
+    /// half of the samples that shed load, the groups' leaders are the bottleneck, so the symptom
+    /// does not name this node.
     package func symptom(on node: NodeID) -> Symptom? {
         let sheddingCount: Int = samples.count(where: \.isShedding)
         guard sheddingCount >= Self.sheddingSamplesMinimum,

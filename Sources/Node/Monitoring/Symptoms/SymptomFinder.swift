@@ -9,18 +9,25 @@ import Raft
 import Replication
 import Settings
 
-/// The thresholds that `ProblemCode.when` describes.
+/// The thresholds at which symptoms are reported. `ProblemCode.when` describes them to operators.
 private enum Threshold {
+    /// The disk will be full within this time.
     static let diskSeconds = 86_400.0
+    /// The mean duration of a sync.
     static let syncSeconds = 0.020
-    /// A node that starts fills new files of its log with zeros, which slows its own syncs.
+    /// For this long after a start, `syncSeconds` does not apply. A node that starts fills new
+    /// files of its log with zeros, which slows its own syncs.
     static let startDuration = Duration.seconds(30)
+    /// The share of the memory limit that is in use.
     static let memoryShare = 0.8
+    /// The difference between this node's clock and the cluster's.
     static let clockMilliseconds: Int64 = 1_000
+    /// The share of the clients' requests that fail.
     static let failedShare = 0.01
 }
 
-/// What this node sees of itself, its peers and its groups.
+/// Finds the symptoms, or signs of trouble, that this node sees in itself, its peers and its
+/// groups.
 struct SymptomFinder {
     let readings: NodeReadings
     /// The rates of the last seconds.
@@ -29,12 +36,13 @@ struct SymptomFinder {
     let failureCodes: [String]
     let secondsUntilDiskIsFull: Double?
     let hasMixedVersions: Bool
-    /// The groups that should serve.
+    /// The replica groups that the cluster should have.
     let planned: [PlannedGroup]
 
     var node: NodeID { readings.status.node }
 
-    /// Returns the symptoms, and how many entries each replica lacks that is behind.
+    /// Returns the symptoms. For each symptom of a lagging replica, `lags` has the number of
+    /// entries that the replica lacks.
     func find() -> (seen: [Symptom], lags: [Symptom: Int]) {
         let (now, replicas) = (readings.moment.monotonic, readings.replicas)
         var seen = serviceSymptoms + diskSymptoms + machineSymptoms
@@ -64,7 +72,8 @@ struct SymptomFinder {
             }
             let inStep = raft.membersInStep(at: now)
             for follower in raft.followers where !inStep.contains(follower.member) {
-                // The time in which a node was away does not count against its replicas.
+                // Skip a node that is disconnected or silent. Otherwise the time in which it was
+                // away would count as time in which its replicas lagged.
                 guard readings.heardPeers.contains(follower.member.node) else { continue }
                 let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group)
                 lags[symptom] = follower.match.distance(to: raft.lastIndex)
@@ -74,6 +83,9 @@ struct SymptomFinder {
         return (seen, lags)
     }
 
+    /// A symptom for each group whose log time has jumped ahead by more than a day. The clocks may
+    /// be wrong, so such a group purges no expired messages until the operator confirms the time,
+    /// or log time is set back.
     private func purgeSymptoms(_ replicas: ReplicaSet) -> [Symptom] {
         replicas.messages.compactMap { replica in
             guard let time = replicas.timeBeforeJump(of: replica.group) else { return nil }
@@ -84,6 +96,8 @@ struct SymptomFinder {
 
     private var serviceSymptoms: [Symptom] {
         var seen = readings.hooks.parked.map { Symptom(.hookParked, detail: $0) }
+        // The status lists the hooks that keep failing (are parked) too. Any further problem in it
+        // is a notice, such as a limit in the configuration file that the node ignores.
         if readings.status.problems.count > seen.count { seen.append(own(.nodeNotice)) }
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
         if let cause = readings.mailProblem { seen.append(own(.mailFailing, cause)) }
@@ -135,7 +149,8 @@ struct SymptomFinder {
         case .low:
             let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
             var symptom = own(.diskFullSoon, effect + shortage)
-            // A disk that others have filled counts as full only when the log needs its next file.
+            // If other programs have filled the disk, the level becomes `full` only when the log
+            // needs its next segment. So the symptom is critical once two segments no longer fit.
             symptom.isCritical =
                 readings.space?.usableBytes ?? .max < 2 * readings.settings.log.segmentBytes
             symptom.stopsUploads = readings.refusesUploads
@@ -173,14 +188,15 @@ struct SymptomFinder {
             + " millions of files in one directory, turn on large_dir with tune2fs"
     }
 
+    /// A symptom about this node.
     func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
         Symptom(code, node: node, detail: detail)
     }
 }
 
 extension Symptom {
-    /// Merges this symptom of slow reads into `first`, that of slow syncs. Only `first` can make
-    /// the result critical.
+    /// Merges this symptom of slow reads into `first`, the symptom of slow syncs, if there is one.
+    /// The result is critical only if `first` is.
     package func following(_ first: Symptom?) -> Symptom {
         guard var both = first else { return self }
         both.detail += ", \(detail)"

@@ -3,8 +3,9 @@ import ClusterNode
 import LogStorage
 import SystemIO
 
-/// Carries out storage directives on two lanes, each in its own order: the write-ahead log does not
-/// wait for snapshots.
+/// Carries out storage directives on two lanes. A lane is a queue that keeps its order. One is for
+/// the write-ahead log. The other, `bulk`, is for snapshots and all other large files, so that the
+/// log does not wait for those.
 ///
 /// While the disk is fast, the node's thread writes and syncs the log itself, at the end of each
 /// iteration of the event loop: passing a batch to a thread and getting its report costs as much as
@@ -15,6 +16,7 @@ struct DiskScheduler: ~Copyable {
     private let bulk: DiskWorker<ShellMessage>
     private let meter: DiskMeter
     private let folder: Folder
+    /// Writes the log when the node's own thread does that (an inline sync).
     private var inlineLane: DiskLane
     private var policy = InlineSyncPolicy()
     /// The directives that the node's thread writes itself at the end of this loop iteration.
@@ -43,16 +45,19 @@ struct DiskScheduler: ~Copyable {
         inlineLane = DiskLane(folder: folder)
     }
 
+    /// How long the log's batches have taken to write and sync.
     var syncs: Histogram { policy.times }
 
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
-        // This thread has normal priority: it mostly waits for the disk, and a split waits for it.
+        // The bulk thread gets no lower priority. It mostly waits for the disk, and the split of a
+        // replica group waits for its writes.
         _ = try WorkerThread.start(name: "bulk", bulk)
         _ = try WorkerThread.start(name: "measuring", meter)
     }
 
-    /// `diskMeasured` follows. Returns false if the last measurement has not ended.
+    /// Starts to measure the disk's free space. The result arrives as `ShellMessage.diskMeasured`.
+    /// Returns false if the last measurement has not ended.
     mutating func beginMeasurement() -> Bool {
         guard !isMeasuring else { return false }
         isMeasuring = true
@@ -121,11 +126,12 @@ struct DiskScheduler: ~Copyable {
 }
 
 extension StorageDirective {
-    /// Whether it takes no longer than one sync.
+    /// Whether it takes no longer than one sync. `create` may fill a whole file with zeros.
     fileprivate var isQuick: Bool {
         if case .create = self { false } else { true }
     }
 
+    /// Whether the directive ends a batch, so that its completion is reported to the node.
     fileprivate var isReported: Bool {
         if case .complete = self { true } else { false }
     }

@@ -2,11 +2,13 @@ import Base
 public import LogStorage
 public import SystemIO
 
-/// What a disk worker reports to its node.
+/// What a disk worker reports to its node. A token is a marker that the node puts among the
+/// directives, to learn when those before it are done.
 public enum DiskReport: Hashable, Sendable {
     /// Everything before the token was carried out.
     case completed(StorageToken)
-    /// The disk had no space for the file before the token. It was given up in the middle.
+    /// The disk had no space for the file that the directives before the token write. The file is
+    /// left incomplete.
     case outOfSpace(StorageToken)
     /// A system call failed. The worker has stopped, and so must the node: what is on the disk is
     /// unknown until the next start reads it.
@@ -21,8 +23,9 @@ public protocol DiskReportCarrying: Sendable {
 /// Carries out storage directives in a data directory, on a thread of its own.
 ///
 /// One worker is one lane: it carries out directives in order. A node has two, so that a snapshot
-/// never delays the log. They never use the same file at the same time: the bulk lane gets segments
-/// that the log lane no longer writes, and creates spare ones for it.
+/// never delays the log: the log lane for the write-ahead log, and the bulk lane for large files.
+/// They never use the same file at the same time: the bulk lane gets segments that the log lane no
+/// longer writes, and creates spare ones for it.
 ///
 /// A failure ends the lane: nothing after it is tried, and a file's failed sync is never retried.
 /// Only a full disk may be survived, see `FullDisk`. A directory's sync that lacked space is then
@@ -30,10 +33,12 @@ public protocol DiskReportCarrying: Sendable {
 public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     /// What a lane does when the disk is full.
     public enum FullDisk: Sendable {
-        /// Stops the lane, as after any other failure. The log uses this, because it has a reserve.
+        /// Stops the lane, as after any other failure. The log uses this, because its segments are
+        /// written in advance and need no new space.
         case fail
-        /// Gives up the file that is being written, and reports its token. All other directives are
-        /// retried, with the next work and once a second; see `DiskBacklog`.
+        /// Gives up the file that is being written, and reports `outOfSpace` with its token. All
+        /// other directives are retried whenever new work arrives, and once a second; see
+        /// `DiskBacklog`.
         case skip
     }
 
@@ -51,7 +56,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
 
     /// - Parameter folder: the data directory; must exist.
     /// - Parameter reports: where tokens and failures go.
-    /// - Parameter progress: goes there too, at most twice a second, while the disk answers.
+    /// - Parameter progress: a sign of life, which is posted to `reports` at most twice a second
+    ///   while the worker gets work done. It lets the node tell a busy disk from a hanging one.
     public init(
         folder: Folder, onFullDisk fullDisk: FullDisk = .fail, reports: Mailbox<Message>,
         progress: Message? = nil
@@ -68,8 +74,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
         inbox.post(.perform(directives))
     }
 
-    /// Sets the folders of attachment parts for the directives that are queued afterwards: see
-    /// `DiskLane.keepParts(in:)`.
+    /// Sets whether new attachment parts go into subfolders or into the data directory itself. It
+    /// applies to the directives that are queued afterwards.
     func keepParts(in layout: DataFolder.Layout) { inbox.post(.keepParts(layout)) }
 
     /// Ends the thread after everything that is queued.
@@ -125,7 +131,8 @@ public struct DiskLane: ~Copyable {
     private static let batchBytesMaximum = 4 << 20
 
     private var folder: DataFolder
-    /// The subfolders whose names the next `synchronizeDirectory` must make durable too.
+    /// The subfolders in which files were created, renamed or removed. The next
+    /// `synchronizeDirectory` must sync them too.
     private var unsynced = Set<Folder>()
     /// The last file, kept open because the next batch is written to it as well.
     private var file: OpenFile?
@@ -191,6 +198,7 @@ public struct DiskLane: ~Copyable {
 
     private mutating func create(_ name: FileName) throws(SystemCallFailure) -> OpenFile {
         let place = try folder.createFolder(for: name.text)
+        // A spare segment of the log may take a reserved inode if the disk has no free one.
         if SegmentNames.isSpare(name) { return try InodeReserve(folder: place).create(name.text) }
         recordChanges(in: [place])
         return try OpenFile(place.path(of: name.text), .replace)

@@ -21,12 +21,13 @@ struct HistoryThreads {
     /// The reader of each unfinished read. `loads` counts these reads for each reader.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
-    /// The reader that was woken last, and until when it takes further readings.
+    /// The reader that was woken last, and until when further reads go to it.
     private var woken: (reader: Int, until: Instant)?
 
     init(
         in folder: Folder, settings: HistorySettings, results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
+        // `sharers` divides the memory for caches among the readers.
         let worker = HistoryWorker(settings: settings, sharers: Self.readersCount)
         readers = try (0..<Self.readersCount).map { (_) throws(SystemCallFailure) in
             try HistoryThread(worker, in: folder, results: results)
@@ -71,6 +72,7 @@ private final class HistoryThread: ThreadBody {
     let tasks: Mailbox<(WorkID, HistoryWork)>
     private let results: Mailbox<ShellMessage>
     private let folder: Folder
+    /// The initial value of the worker. The thread goes on with a copy that only it changes.
     private let firstWorker: HistoryWorker
 
     init(
@@ -141,7 +143,8 @@ private final class FolderFiles: ListedRunFiles {
             var pieceBegan: Instant = SystemClock.instant()
             if lastName != file { close() }
             let opened = try lastOrOpened(file)
-            // A range beyond the file must not be allocated.
+            // Cut a large range at the end of the file, so that no memory is allocated for bytes
+            // that do not exist. For a small range that is not worth a system call.
             let end =
                 range.count > 1 << 20
                 ? min(range.upperBound, try opened.byteCount) : range.upperBound
@@ -157,7 +160,8 @@ private final class FolderFiles: ListedRunFiles {
         }
     }
 
-    /// Reports the piece if it was slow, and returns its end.
+    /// A file is read in pieces of up to 1 MiB. This reports the last piece if it was slow, and
+    /// returns when that piece ended.
     private func timePiece(ofReadOf bytes: Int, from start: Instant) -> Instant {
         let now: Instant = SystemClock.instant()
         if let slow = DiskProgress.ofRead(bytes: bytes, pieceTime: now - start) {

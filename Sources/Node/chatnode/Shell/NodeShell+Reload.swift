@@ -5,8 +5,10 @@ import Monitoring
 import Settings
 import SystemIO
 
-/// Files that change while the node runs.
+/// Applies changes of the certificates and of the configuration file while the node runs.
 extension NodeShell {
+    /// Takes the result of a `FileInspection`, which runs on another thread and reloads the
+    /// certificates if they have changed.
     func filesInspected(_ report: FileInspection.Report?) {
         fileWatch.answered(report)
         guard let report else { return }
@@ -16,8 +18,9 @@ extension NodeShell {
         for observation in report.observations { printer.print(observation) }
     }
 
-    /// After SIGHUP. Clients' limits (`gateway`) count at once, and so do the addresses at which
-    /// other nodes are dialled, and the bucket's key. Everything else counts at the next start.
+    /// Reads the configuration again after SIGHUP. The limits for clients (`gateway`), the
+    /// addresses of other nodes and the bucket's access key take effect at once. Everything else
+    /// takes effect at the next start.
     func readConfigurationAgain() {
         bucketWorker?.tasks.post(.readKeyAgain)
         let file: NodeFile
@@ -42,7 +45,8 @@ extension NodeShell {
 }
 
 extension SettingKey {
-    /// Whether this is a limit of all groups, which `clusterctl set` changes and a reload does not.
-    /// The node reports a file that has another value.
+    /// Whether this is a limit that all replica groups follow. Only `clusterctl set` changes it, so
+    /// it is not reported as waiting for the next start. The node reports separately if the file's
+    /// value differs from the cluster's.
     fileprivate var isLimit: Bool { if case .limit = target { true } else { false } }
 }

@@ -3,16 +3,21 @@ import ClusterNode
 import Configuration
 import SystemIO
 
-/// Open sockets: reading, writing, closing.
+/// Reads, writes and closes open sockets.
+///
+/// A connection is dirty if it has new bytes to write. Its backlog is the bytes that its socket has
+/// not taken yet. It is handed over while another thread uses its socket. A closed connection first
+/// drains, that is, sends its last bytes, and then lingers until the other side closes too.
 extension NodeShell {
     // MARK: Reading
 
-    /// The most bytes of one read until the TLS handshake is over. This bounds what waits for the
-    /// handshake threads, and the plain text that they return, which is handled outside the time
-    /// budget for clients.
+    /// The most bytes of one read until the TLS handshake is over. This bounds the bytes that wait
+    /// for the handshake threads. It also bounds the plain text that they return, whose handling
+    /// does not count towards the time that a loop iteration may spend on clients.
     private static var handshakeReadBytes: Int { 4 << 10 }
 
-    /// Serves a peer at once. A client is listed for `handleClients`.
+    /// Handles the poll's report on a socket. A peer is read at once. A client is only added to the
+    /// list that `handleClients` reads later in this iteration.
     func handle(_ item: EventPoll.Ready, of connection: ShellConnection) {
         guard connection.port == .peer else {
             if item.isWritable, connection.queuedBytes > 0 { markDirty(connection) }
@@ -27,9 +32,10 @@ extension NodeShell {
         if item.isReadable || item.isBroken { read(peer: connection) }
     }
 
-    /// Reads from a peer. While clients wait, peers get as much time as they do. With one read in
-    /// each loop iteration, a link would fall behind what the clients bring, and so would the
-    /// heartbeats on it.
+    /// Reads from a peer. While clients wait to be read, they use their full time in each loop
+    /// iteration. With only one read in each, a peer's messages would pile up, and its heartbeats
+    /// would be late. So this reads on while the buffer comes back full, until the peers have had
+    /// as much time as the clients get.
     private func read(peer: ShellConnection) {
         while read(peer) == buffer.capacity, peer.phase == .open, !waiting.isEmpty {
             let now = SystemClock.instant()
@@ -39,7 +45,7 @@ extension NodeShell {
         }
     }
 
-    /// Returns how many bytes have come.
+    /// Reads once from the socket, and returns how many bytes have come.
     func read(_ connection: ShellConnection, bytesMaximum: Int = .max) -> Int {
         let transport = connection.transport
         let isNew = connection.awaitsFirstByte || transport.isInHandshake
@@ -190,7 +196,8 @@ extension NodeShell {
         updateInterest(of: connection)
     }
 
-    /// Call it after each change of what a connection waits for.
+    /// Tells the poll which events a connection waits for, and adds a client with input to
+    /// `readyClients`. Call it after each change of the connection's state.
     func updateInterest(of connection: ShellConnection) {
         guard connection.phase != .closed else { return }
         if connection.needsListing {
@@ -214,6 +221,8 @@ extension NodeShell {
         guard let connection = connections[id] else { return }
         if connection.phase == .connecting { drop(connection) }
         guard connection.phase == .open else { return }
+        // Closing a peer or a ZooKeeper client that was never answered is a refusal. Delay it, so
+        // that the other side cannot come back at once.
         if connection.isUnwelcome, let end = delayOfRefusal() {
             counts.change(connection.port, of: connection.host, by: -1)
             return hold(connection, until: end)
@@ -230,9 +239,9 @@ extension NodeShell {
         return refusals.next(at: SystemClock.instant())
     }
 
-    /// Keeps a refused connection open until `end`: see `RefusalPace`.
+    /// Keeps a refused connection open until `end`, so that its client cannot come back at once.
     ///
-    /// - Precondition: the connection is in the poll, and does not count for its port.
+    /// - Precondition: the connection is in the poll, and `counts` does not include it.
     func hold(_ connection: ShellConnection, until end: Instant) {
         connection.phase = .refused
         counts.refused += 1
@@ -251,6 +260,7 @@ extension NodeShell {
             connection.phase = .lingering
         }
         guard hasProgress || !closing.contains(connection.id) else { return }
+        // Drop the connection after 2 s of lingering, or after 30 s of draining without progress.
         let end = SystemClock.instant() + .seconds(isSent ? 2 : 30)
         closing.set(connection.id, atNanoseconds: end.nanoseconds)
     }

@@ -2,7 +2,7 @@ public import Base
 
 /// Decides whether the node is overloaded, by how long clients wait until it reads their sockets.
 /// It also decides which clients are overdue, that is, have waited so long that their messages are
-/// refused. It holds the same clients as the `FairQueue`.
+/// refused. It tracks the same clients as the `FairQueue`, in which they wait to be read.
 ///
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
 /// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the
@@ -64,8 +64,8 @@ public struct OverloadControl {
     /// One queue for each `ClientKind`, ordered by the start of the wait.
     private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
     private var overdueBudget = TimeBudget()
-    /// When overdue clients have used up their share of the time, they are not read first again
-    /// before this instant.
+    /// When overdue clients have used up their share of the time, `nextOverdue` returns none before
+    /// this instant.
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)

@@ -2,7 +2,7 @@ public import Base
 public import Configuration
 public import SystemIO
 
-/// What happened to the process around a node, for operators.
+/// What the shell itself reports to operators, such as trouble with sockets or the configuration.
 public enum ShellObservation: Loggable, Sendable {
     case startFailed(reason: String)
     /// The process may open fewer descriptors than the configured number of connections needs.
@@ -16,8 +16,8 @@ public enum ShellObservation: Loggable, Sendable {
     case acceptFailed(SystemCallFailure)
     /// The process cannot read how much of the machine's resources it uses.
     case usageUnreadable(SystemCallFailure)
-    /// The configuration file was read again. `changed` counts at once, `postponed` at the next
-    /// start.
+    /// The configuration file was read again. The settings in `changed` take effect at once, and
+    /// those in `postponed` at the next start.
     case reloaded(path: String, changed: [SettingKey], postponed: [SettingKey])
     case reloadFailed(reason: String)
     /// The reloaded configuration has another section `tls`, which applies only at the next start.
@@ -25,11 +25,12 @@ public enum ShellObservation: Loggable, Sendable {
     case tlsFailed(NodePort, address: String, reason: String)
     case certificatesReloaded
     case certificatesUnusable(reason: String)
-    /// With its files as they are now, the node would not start again or not rejoin.
+    /// With its configuration, secrets or certificates as they are now on the disk, the node would
+    /// not start again, or could not rejoin its cluster.
     case restartEndangered(reason: String)
     /// At its start, the node has found a probable mistake in its secret files, such as a blank
     /// around a password, or a token key that it must ignore. It starts anyway.
-    case secretDoubted(reason: String)
+    case secretWarning(reason: String)
     /// The host name of a peer could not be resolved.
     case nameUnknown(NodeID, reason: String)
     /// The host name of a seed, an address at which a node first contacts the cluster, could not be
@@ -109,7 +110,7 @@ public enum ShellObservation: Loggable, Sendable {
         case .restartEndangered(let reason):
             .error(
                 "node.found_restart_obstacle", "a restart would fail: \(reason)", .reason(reason))
-        case .secretDoubted(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
+        case .secretWarning(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
         case .seedUnknown(let reason):
             .warn(
                 "node.failed_seed_lookup", "cannot find the address of a seed: \(reason)",

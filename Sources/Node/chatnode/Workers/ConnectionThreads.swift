@@ -2,23 +2,24 @@ import SystemIO
 
 /// The threads to which the node's thread hands the expensive work on clients' connections.
 ///
-/// A handshake takes as long as a hundred writes, and anybody can ask for one. So handshakes have
-/// threads of their own, and no write waits behind them.
+/// A TLS handshake takes as long as a hundred writes to sockets, and anybody can ask for one. So
+/// handshakes have threads of their own, and no write waits behind them.
 struct ConnectionThreads {
     struct Options: Sendable {
+        /// The valid values of `count`.
         static let counts = 1...64
 
         /// The number of threads that write, and also of those for handshakes.
         var count: Int
-        /// The fewest writes that are worth a hand-over. It costs two wake-ups and an iteration of
-        /// the event loop, which is about as much as five writes.
+        /// The fewest writes that are worth handing over to a thread. A hand-over costs two
+        /// wake-ups and an iteration of the event loop, which is about as much as five writes.
         var writesMinimum = 32
 
         init(for share: MachineShare) {
             count = min(max(1, share.processorsCount / 4), Self.counts.upperBound)
         }
 
-        /// Each thread has a mailbox.
+        /// The file descriptors of all these threads: each needs one for its mailbox of tasks.
         var descriptorsCount: Int { 2 * count }
     }
 

@@ -7,11 +7,13 @@ public import Base
 /// The queue's own clock follows WF²Q+ (Bennett and Zhang, 1997), so it moves even if new clients
 /// keep coming.
 public struct FairQueue {
-    /// How much unused time a quiet client may save up, so that it comes before all busy ones.
+    /// How much unused time a quiet client may save up, so that it comes before all busy ones. A
+    /// client is quiet if its last read was short.
     private static let creditNanoseconds: Int64 = 5_000_000
 
+    /// The clients, ordered by their tags in place of deadlines.
     private var waiting = DeadlineQueue<ConnectionID>()
-    /// The tag of a client that has used exactly its share.
+    /// The queue's own clock: the tag of a client that has used exactly its share.
     private var present: Int64 = 0
 
     public init() {}
@@ -31,6 +33,8 @@ public struct FairQueue {
 
     public mutating func remove(_ client: ConnectionID) { waiting.cancel(client) }
 
+    /// Adds the time that a client has just used to its tag. The queue's clock advances by an equal
+    /// share of that time among this client and the waiting ones.
     public mutating func charge(_ cost: Duration, to tag: inout Int64) {
         tag += cost.nanoseconds
         present += cost.nanoseconds / Int64(count + 1)

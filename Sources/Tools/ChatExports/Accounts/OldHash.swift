@@ -9,6 +9,7 @@ public enum OldHash {
         "6": ("SHA-512 crypt", 86), "5": ("SHA-256 crypt", 43), "sha1": ("SHA-1 crypt", 28),
         "md5": ("SunMD5", 22), "1": ("MD5 crypt", 22),
     ]
+    /// The prefixes and names of methods that Rookery cannot check, for error messages.
     private static let others = [
         ("$argon2", "Argon2"), ("argon2$", "Argon2"), ("{ARGON2}", "Argon2"),
         ("$scrypt$", "Passlib's scrypt"), ("scrypt:", "Werkzeug's scrypt"),
@@ -23,8 +24,10 @@ public enum OldHash {
     /// Each step of the cost doubles the time of a log-in. At 16, a log-in takes seconds.
     private static let bcryptCosts = 4...16
 
-    /// The hash as a node stores it. A refusal never quotes the text, which may be a password.
+    /// Returns the hash as a node stores it, or throws if nobody could log in with it. A refusal
+    /// never quotes the text, which may be a password.
     public static func accepted(_ text: String) throws(ExportFailure) -> String {
+        // LDAP, Spring and Django put the name of a scheme in front of the hash itself.
         let wrapper = ["{CRYPT}", "{bcrypt}", "bcrypt$", "bcrypt_sha256$"].first(
             where: text.hasPrefix)
         let hash = String(text.dropFirst(wrapper?.count ?? 0))
@@ -42,7 +45,8 @@ public enum OldHash {
         guard parts.last?.count == method.endCount,
             hash.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !":;*!\\".utf8.contains($0) })
         else {
-            throw ExportFailure("this \(method.name) hash can never log in: it is cut or changed")
+            throw ExportFailure(
+                "this \(method.name) hash can never log in: it is truncated or malformed")
         }
         guard method.name != "bcrypt" || bcryptCosts.contains(Int(parts[2]) ?? 0) else {
             throw ExportFailure("this bcrypt hash can never log in: its cost must be 4 to 16")
@@ -57,6 +61,7 @@ public enum OldHash {
                 "expected a crypt(3) hash such as $y$j9T$...: hash passwords first")
         }
         return ExportFailure(
-            "\(name) hashes cannot log in here: leave the hash out, and the person gets a link")
+            "\(name) hashes cannot log in here: leave the hash out, and the person gets a link"
+                + " to set a password")
     }
 }

@@ -2,12 +2,13 @@ import Base
 import Glibc
 import SystemIO
 
-/// The files of a zip file or a folder, or one file or pipe.
+/// The files of another messenger's export, which is a zip file, a folder, or one file or pipe.
 ///
-/// Only listed files can be opened, and links are not listed. So no path in an export reaches
-/// anything outside of it.
+/// Only the files that `init` has found can be opened, and it skips symbolic links. So no path in
+/// an export reaches anything outside of it.
 public final class ExportFiles {
     private enum Place {
+        /// The export is a single file or a pipe.
         case alone(DiskFile)
         case zip(DiskFile, ZipDirectory)
         case folder(sizes: [String: Int])
@@ -23,8 +24,8 @@ public final class ExportFiles {
     private let encoding: String?
     private var appliesEncodingToUTF8 = false
 
-    /// - Parameter encoding: of texts without a byte-order mark, and of the names in a zip file.
-    ///   The default is UTF-8.
+    /// - Parameter encoding: the encoding of texts without a byte-order mark, and of the names in a
+    ///   zip file. The default is UTF-8.
     public init(_ path: String, encoding: String? = nil) throws(ExportFailure) {
         self.encoding = encoding
         name = path == "-" ? "standard input" : path
@@ -39,19 +40,22 @@ public final class ExportFiles {
     }
 
     /// The same files, but with `encoding` applied even to texts that are valid UTF-8, as earlier
-    /// releases did. See `OldHistory.garbledReading`.
+    /// releases did. That garbles such texts, but reproduces the ids that those releases derived
+    /// from them: see `OldHistory.garbledReading`.
     init(garbling other: ExportFiles) {
         (name, paths, place, encoding) = (other.name, other.paths, other.place, other.encoding)
         appliesEncodingToUTF8 = true
     }
 
     /// Whether texts that are valid UTF-8 are read as such despite `encoding`. That holds for a zip
-    /// file with non-Unicode names, because packing an export again changes the encoding of its
-    /// names, but not of its texts.
+    /// file whose names are not Unicode, because `encoding` may be meant only for these names: a
+    /// tool that zips an export again can change the encoding of the names, but leaves the texts
+    /// alone.
     var exemptsUTF8: Bool { encoding != nil && hasLegacyNames && !appliesEncodingToUTF8 }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
 
+    /// Whether the export is a zip file with names that are not Unicode.
     var hasLegacyNames: Bool {
         if case .zip(_, let directory) = place { directory.hasLegacyNames } else { false }
     }
@@ -64,7 +68,7 @@ public final class ExportFiles {
             : "If unpacking has changed the name, import the zip file itself, as you got it"
     }
 
-    /// Nil if the export lacks the file.
+    /// Nil if the export lacks the file, or is a single file or a pipe.
     func bytesCount(of path: String) -> Int? {
         switch place {
         case .alone: nil
@@ -110,11 +114,14 @@ public final class ExportFiles {
         if kind == S_IFDIR { return .folder(sizes: try sizes(in: path)) }
         guard kind != S_IFCHR, kind != S_IFBLK else { throw ExportFailure("\(path) is a device") }
         let file = kind == S_IFREG ? try DiskFile(path) : try DiskFile.copy(ofPipe: path)
+        // Of the magic numbers below, that of tar ends last, at byte 262.
         let start = try file.read(262, at: 0)
+        // The magic numbers of a zip file, and of an empty one.
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
             return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))
         }
-        // The magic numbers of gzip, of 7z, RAR, xz and Zstandard, and of tar.
+        // The magic numbers of gzip, of 7z, RAR, xz and Zstandard, and of tar. That of tar is
+        // "ustar", which a text can have too, so it counts only together with a zero byte.
         guard start.number(at: 0, 2) != 0x8B1F,
             ![0xAFBC_7A37, 0x2172_6152, 0x587A_37FD, 0xFD2F_B528].contains(start.number(at: 0, 4)),
             start.number(at: 257, 5) != 0x72_6174_7375 || start.offset(of: 0) == nil

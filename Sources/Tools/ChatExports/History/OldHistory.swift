@@ -1,28 +1,35 @@
 import Base
 import ChatTypes
 
-/// The people, chats and entries of an export, in one form for all services. A reader fills it.
+/// The people, chats and entries of another messenger's export, in one form for all services. The
+/// service's *reader*, which parses its export, fills it. An *external* id is the id of a person or
+/// a chat in that messenger. The service `lines` is Rookery's own format of JSON lines.
 public final class OldHistory {
     /// The valid times, in milliseconds since 1970. Smaller times lie before 1973, and are more
     /// likely seconds.
     static let times: Range<Int64> = 100_000_000_000..<1 << 48
     private static let messageFilesMaximum = 16
+    /// The longest title or description of a chat.
     private static let textBytesMaximum = 1_024
 
     public let files: ExportFiles
     public let service: ExportService
     public private(set) var people: [Person] = []
     public internal(set) var chats: [OldChat] = []
+    /// The counts for the import's report: what was read, changed and left out.
     public internal(set) var tally = Tally()
     /// What the operator should check, each with its place in the export.
     public private(set) var warnings: [String] = []
-    /// The keys of the messages that bots posted under their first name in this export.
+    /// The keys (`OldEntry.key`) of the messages that bots posted under the first name that they
+    /// have in this export. A message under any other name is *signed*: that name goes before its
+    /// text.
     public private(set) var unsignedBotMessages: Set<UInt64> = []
     let options: ExportOptions
+    /// The temporary file that holds the entries.
     let spool: EntrySpool
     /// Indexes into `people` and `chats`, by external id.
-    private var personPlaces: [String: Int] = [:]
-    private var chatPlaces: [String: Int] = [:]
+    private var personIndexes: [String: Int] = [:]
+    private var chatIndexes: [String: Int] = [:]
     /// The files that a reader has read, or that are attached to a message.
     var usedPaths: Set<String> = []
 
@@ -41,7 +48,7 @@ public final class OldHistory {
         }
     }
 
-    public func person(_ external: String) -> Person? { personPlaces[external].map { people[$0] } }
+    public func person(_ external: String) -> Person? { personIndexes[external].map { people[$0] } }
 
     /// - Parameter number: the entry's index in the chat, where 0 is the oldest.
     public func entry(_ number: Int, of chat: OldChat) throws(ExportFailure) -> OldEntry {
@@ -64,7 +71,8 @@ public final class OldHistory {
         return warnings
     }
 
-    /// A line break in an address would add a header to a mail.
+    /// Removes e-mail addresses with control characters. A line break in an address would add a
+    /// header to a mail.
     private func leaveOutUnsafeAddresses() {
         for (place, person) in people.enumerated()
         where EmailAddress.hasControlCharacter(person.email ?? "") {
@@ -98,7 +106,7 @@ public final class OldHistory {
         }
     }
 
-    // MARK: For readers
+    // MARK: For the services' readers
 
     func warn(_ text: String, at origin: Origin) {
         warnings.append("\(origin): \(text.asShownName)")
@@ -107,8 +115,8 @@ public final class OldHistory {
     /// Adds a person. If the person is known, the first description stays, unless it had only the
     /// id.
     func add(_ person: Person) {
-        guard let place = personPlaces[person.external] else {
-            personPlaces[person.external] = people.count
+        guard let place = personIndexes[person.external] else {
+            personIndexes[person.external] = people.count
             return people.append(person)
         }
         let known = people[place]
@@ -119,8 +127,8 @@ public final class OldHistory {
 
     /// Adds a chat, and returns its index in `chats`. A chat that comes in several files is merged.
     func add(_ chat: OldChat) -> Int {
-        guard let place = chatPlaces[chat.external] else {
-            chatPlaces[chat.external] = chats.count
+        guard let place = chatIndexes[chat.external] else {
+            chatIndexes[chat.external] = chats.count
             chats.append(chat)
             return chats.count - 1
         }
@@ -132,8 +140,10 @@ public final class OldHistory {
         return place
     }
 
-    func placeOfChat(_ external: String) -> Int? { chatPlaces[external] }
+    /// The chat's index in `chats`.
+    func placeOfChat(_ external: String) -> Int? { chatIndexes[external] }
 
+    /// Adds an entry. A message with too many files is divided into several messages.
     func add(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
         guard Self.times.contains(entry.time) else {
             throw entry.origin.failure("the time of this message lies before 1973, or far ahead")
@@ -155,8 +165,9 @@ public final class OldHistory {
 
     /// Adds a message unless it has neither a text nor a file. Returns whether it was added.
     ///
-    /// - Parameter name: the name under which the message was posted. A bridge posts for many
-    ///   people with one id, so a name that is not the author's goes before the text.
+    /// - Parameter name: the name under which the message was posted. A bot that relays another
+    ///   service posts for many people with one id, so a name that is not the author's goes before
+    ///   the text.
     /// - Parameter unknownKind: what the export calls content that the reader does not know.
     func add(
         message: OldEntry, to chat: inout OldChat, postedAs name: String? = nil,
@@ -204,6 +215,7 @@ public final class OldHistory {
         tally.skip(.files, reason)
     }
 
+    /// Counts one file as left out because the export does not contain it.
     func skipFile() {
         tally.skip(
             .files,
@@ -221,6 +233,8 @@ public final class OldHistory {
 
     // MARK: After reading
 
+    /// Counts the unused files, completes each chat, drops the chats without members or time, and
+    /// fits people's names to the rules for accounts.
     private func settle() throws(ExportFailure) {
         let unused = files.paths.filter { !usedPaths.contains($0) }
         if let first = unused.first {
@@ -237,6 +251,8 @@ public final class OldHistory {
         for place in people.indices { people[place].fitToAccount() }
     }
 
+    /// Sorts the chat's entries by time, and decides its members. `chat.places` has the time of
+    /// each entry and its offset in `spool`.
     private func settle(_ chat: inout OldChat) throws(ExportFailure) {
         if zip(chat.places, chat.places.dropFirst()).contains(where: { $0.time > $1.time }) {
             chat.places.sort { $0.time < $1.time }

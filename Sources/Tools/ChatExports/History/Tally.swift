@@ -1,12 +1,13 @@
 import Base
 
-/// Counts what an export has, and what became of it.
+/// Counts what another messenger's export has, and what became of it, for the import's report.
 public struct Tally: Hashable, Sendable {
+    /// A notice is a line that the messenger wrote itself, for example when somebody joined.
     public enum Item: Int, CaseIterable, Sendable {
         case people, chats, messages, reactions, pins, files, notices
     }
 
-    /// After an import, `read` is the sum of the others.
+    /// The counts of one kind of item. After an import, `read` is the sum of the others.
     public struct Row: Hashable, Sendable {
         public var read = 0
         public var stored = 0
@@ -18,7 +19,10 @@ public struct Tally: Hashable, Sendable {
         public var leftOutCount: Int { leftOut.values.reduce(0, +) }
     }
 
+    /// A description for `note`: the import has put a name in front of a message's text, because
+    /// the name differs from that of the author's account.
     public static let signed = "messages begin with the name under which they were posted"
+    /// This text and the next two are reasons for leaving items out.
     static let unknownKind = "their kind is not known here:"
     static let withoutMessage = "they belong to a notice, or to a message that is left out"
     static let missingMessage = "their messages are not in the export, or are left out"
@@ -35,6 +39,8 @@ public struct Tally: Hashable, Sendable {
         _modify { yield &rows[item.rawValue] }
     }
 
+    /// Counts items that the import has changed. The report prints the description after their
+    /// number, so it begins with a plural, as in "messages begin with…".
     public mutating func note(_ description: String, count: Int = 1) {
         if count > 0 { notes[description, default: 0] += count }
     }
@@ -64,6 +70,7 @@ public struct Tally: Hashable, Sendable {
     }
 
     /// Counts the reactions of a message that is left out. Each value stands for one emoji.
+    /// Depending on the messenger, it has a `count`, and names some authors in `users` or `recent`.
     mutating func skip(reactions: [JSONValue]) {
         for reaction in reactions {
             let named = reaction.list("users").count + reaction.list("recent").count
@@ -72,7 +79,7 @@ public struct Tally: Hashable, Sendable {
         }
     }
 
-    mutating func skipNotice() { skip(.notices, "the service wrote them, for joins and the like") }
+    mutating func skipNotice() { skip(.notices, "the old messenger wrote them, such as for joins") }
 
     /// Counts the reactions that are left out because the export names only some of their authors.
     mutating func skipReactions(of total: Int64?, named: Int) {

@@ -6,13 +6,16 @@ struct WhatsAppForm {
     /// The dates of the file, as they read with one order of day, month and year.
     private struct Reading {
         let order: ExportOptions.DateOrder
+        /// The dates in the order of the file, as days since 1970.
         var days: [Int] = []
-        /// Days in the future or before WhatsApp began. Their lines count as part of a message's
-        /// text.
+        /// Dates in the future or before WhatsApp began. A line with such a date does not begin a
+        /// message, but continues the text of the one before.
         var strays: [Int] = []
         var failure: (line: Int, ExportFailure)?
 
+        /// How often a date is earlier than the one before it.
         var stepsBack: Int { zip(days, days.dropFirst()).count { $0 > $1 } }
+        /// The number of days from the earliest date to the latest.
         var span: Int { ((days + strays).max() ?? 0) - ((days + strays).min() ?? 0) }
 
         /// Whether this reading is more plausible. Dates that go backwards and impossible dates
@@ -20,7 +23,9 @@ struct WhatsAppForm {
         /// other.
         func isBetter(than other: Reading) -> Bool {
             let (back, otherBack) = (min(stepsBack, 1), min(other.stepsBack, 1))
-            // Read with the year first, a day in the future often looks like a past one.
+            // With the year first, a date in the future often reads as a past one: 15/06/30 becomes
+            // 30 June 2015. So that reading beats one with impossible dates only if its span is
+            // shorter.
             if order == .ymd, span >= other.span, !other.strays.isEmpty { return false }
             return back <= otherBack && strays.count <= other.strays.count
                 && (back, strays.count) != (otherBack, other.strays.count)
@@ -33,6 +38,7 @@ struct WhatsAppForm {
     /// The form of the first line's timestamp. A line with another form is part of a message's
     /// text.
     let stamp: WhatsAppStamp.Form
+    /// The kind of dash between the first line's timestamp and its author, if it has one.
     let dash: Unicode.Scalar?
     let order: ExportOptions.DateOrder
 
@@ -72,7 +78,8 @@ struct WhatsAppForm {
         order = try Self.choose(readings, in: text.origin.file)
     }
 
-    /// An iPhone writes a notice like a message, with an invisible mark before its text.
+    /// Whether the item is a notice that WhatsApp wrote itself on an iPhone, such as for a join. It
+    /// looks like a message, with an invisible mark before its text.
     func isMarkedNotice(_ item: WhatsAppItems.Item, text: String) -> Bool {
         stamp.isOfIPhone && !item.isMarked && WhatsAppMarks.isMarked(text)
             && WhatsAppFile(in: text) == nil && !WhatsAppMarks.isDeletion(text)

@@ -1,27 +1,33 @@
 import Base
 
-/// Cuts the text of a WhatsApp chat into its messages and notices.
+/// Cuts the text of a WhatsApp chat into items: its messages, and the notices that WhatsApp wrote
+/// itself, such as for a join.
 struct WhatsAppItems {
     /// A line that begins with a timestamp, and the lines after it that do not.
     struct Item {
+        /// The item's time in seconds since 1970, as if the phone had shown UTC.
         let localSeconds: Int
         let origin: Origin
         /// Whether the line begins with the invisible mark that an iPhone puts before a file.
         let isMarked: Bool
-        /// All that follows the stamp, unchanged.
+        /// All that follows the timestamp, unchanged.
         var rest: String
     }
 
     private static let itemBytesMaximum = 1 << 20
 
-    /// How many lines with a timestamp were treated as text, for each description in the report.
+    /// Remarks for the import's report, each with the number of lines to which it applies. These
+    /// lines have a timestamp, but were treated as text.
     private(set) var notes: [String: Int] = [:]
-    /// The authors' names in those lines of the last item that have an impossible time.
+    /// The lines that were added to the last item because their time is impossible, each with the
+    /// author that it names. If that author is known, the operator has probably given a wrong time
+    /// zone or order of dates, and the reader refuses the export.
     private(set) var lastStrays: [(name: String, origin: Origin)] = []
     private let form: WhatsAppForm
     private let nowSeconds: Int
     private var zone: LocalZone
     private var text: TextStream
+    /// The item whose lines are being collected.
     private var item: Item?
 
     init(_ text: TextStream, _ form: WhatsAppForm, _ zone: LocalZone, now: WallTime) {
@@ -79,6 +85,7 @@ struct WhatsAppItems {
             notes["lines with a time in another form stay part of a text", default: 0] += 1
             return false
         }
+        // No time zone is a day away from UTC, so only recent times need to be converted.
         let isFuture =
             seconds > nowSeconds - 86_400 && zone.seconds(of: seconds, after: 0) > nowSeconds
         guard isFuture || seconds < WhatsAppForm.firstDay * 86_400 else { return true }

@@ -1,7 +1,8 @@
 /// Recognizes the texts that WhatsApp itself writes into a person's message, such as "This message
 /// was deleted".
 public enum WhatsAppMarks {
-    /// All three lists are in the languages of `WhatsAppNotices`, in lower case and without a dot.
+    /// All three lists are in English, German, Spanish, French, Portuguese, Italian and Dutch, in
+    /// lower case and without a dot.
     private static let edits: Set<String> = [
         "this message was edited", "diese nachricht wurde bearbeitet", "se editó este mensaje",
         "ce message a été modifié", "mensagem editada", "esta mensagem foi editada",
@@ -19,12 +20,15 @@ public enum WhatsAppMarks {
         "hai eliminato questo messaggio", "je hebt dit bericht verwijderd",
         "u hebt dit bericht verwijderd",
     ]
+    /// A text of another length is none of the phrases above, and is not compared.
     private static let phraseBytes = 16...48
 
-    /// Whether the text stands for a file that was left out of the export, or out of its conversion
-    /// to JSON lines.
+    /// Whether the text is a placeholder for a file that was left out of the export, or out of the
+    /// export's conversion to Rookery's import format (JSON lines).
     public static func standsForFile(_ text: String) -> Bool {
         if WhatsAppFile(in: text) != nil { return true }
+        // The conversion writes a file as `[name.jpg]`. So `fileEnding` has an extension of 2 to 5
+        // characters, and the bracket.
         return text.hasSuffix("]") && text.has("[") && (3...6).contains(text.fileEnding.count)
     }
 
@@ -49,13 +53,14 @@ public enum WhatsAppMarks {
 
     static func isOwnDeletion(_ text: String) -> Bool { ownDeletions.contains(phrase(text)) }
 
-    /// Whether the text begins with the invisible mark that an iPhone puts before its own notices.
-    /// Locations and polls have the mark too, but are messages. So a text with a link or with
-    /// several lines does not count.
+    /// Whether the text begins with the invisible left-to-right mark, which WhatsApp on an iPhone
+    /// puts before its own notices. Locations and polls have the mark too, but are messages. So a
+    /// text with a link or with several lines does not count.
     static func isMarked(_ text: String) -> Bool {
         text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
     }
 
+    /// The text in the form that the lists have.
     private static func phrase(_ text: String) -> String {
         guard phraseBytes.contains(text.utf8.count) else { return "" }
         let plain = text.withPlainSpaces.lowercased()

@@ -1,5 +1,7 @@
-/// Finds out from WhatsApp's notices which of a chat's writers has created it, and who has left.
+/// Finds out from the notices that WhatsApp writes into a chat, such as "Anna left", which of the
+/// chat's writers has created it, and who has left.
 struct WhatsAppNotices {
+    /// The text of a notice before and after the names in it.
     private typealias Pattern = (before: String, after: String)
 
     /// In English, German, Spanish, French, Portuguese, Italian and Dutch. `*` stands for any text,
@@ -29,11 +31,13 @@ struct WhatsAppNotices {
         NAMES ha creato questo gruppo|NAMES heeft de groep *gemaakt|NAMES heeft deze groep *gemaakt
         """)
     private static let conjunctions: Set<Substring> = ["and", "und", "y", "et", "e", "en"]
+    /// The most words that one name in a notice may have.
     private static let nameWordsMaximum = 24
 
     /// Whether each writer is in the chat, by the `key` of the name.
     private var isPresent: [String: Bool] = [:]
     private var creator: String?
+    /// The writer who has made the export, and whom notices call "you".
     private let exporter: String?
 
     init(_ writers: WhatsAppWriters) {
@@ -54,7 +58,8 @@ struct WhatsAppNotices {
 
     /// Updates the members from a notice.
     ///
-    /// - Parameter name: what an iPhone puts before a notice: its subject, or the group's title.
+    /// - Parameter name: what an iPhone's export has in the place of a notice's author: the person
+    ///   whom the notice is about, or the group's title.
     mutating func follow(_ text: String, under name: String?) {
         let notice = text.withPlainSpaces
         let subject = notice.hasPrefix("You created ") ? name.map(Self.key) : nil
@@ -73,7 +78,8 @@ struct WhatsAppNotices {
         list.split(separator: "|").compactMap { String($0).cut(at: "NAMES") }
     }
 
-    /// WhatsApp puts a tilde before a name that is not in the phone's contacts, but not always.
+    /// The form in which names are compared. WhatsApp puts a tilde before a name that is not in the
+    /// phone's contacts, but not always.
     private static func key(_ name: String) -> String {
         let plain = name.withPlainSpaces
         return plain.hasPrefix("~") ? String(plain.dropFirst()).trimmed : plain
@@ -103,7 +109,7 @@ struct WhatsAppNotices {
     /// Ann" is not Ann. A name may itself contain a comma or an "and", so the longest match wins.
     private func writers(in list: String, you: String?) -> [String] {
         let words = list.split(separator: " ")
-        func endsPlace(_ last: Int) -> Bool {
+        func endsElement(_ last: Int) -> Bool {
             last + 1 == words.count || words[last].hasSuffix(",")
                 || Self.conjunctions.contains(words[last + 1])
         }
@@ -115,7 +121,7 @@ struct WhatsAppNotices {
         }
         var (found, start) = ([String](), 0)
         while start < words.count {
-            let ends = words.indices[start...].prefix(Self.nameWordsMaximum).filter(endsPlace)
+            let ends = words.indices[start...].prefix(Self.nameWordsMaximum).filter(endsElement)
             guard let end = ends.last(where: { writer(start...$0) != nil }) ?? ends.first else {
                 break
             }

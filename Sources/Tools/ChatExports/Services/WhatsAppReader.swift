@@ -2,10 +2,13 @@ import Base
 
 /// Reads the text file of one WhatsApp chat. The file has no ids. So a person is identified by the
 /// name, a message by a digest of its time and text, and the chat by the first such digest.
+///
+/// An *item* of the file is a message, or a *notice* that WhatsApp wrote itself, such as for a
+/// join.
 struct WhatsAppReader {
     private typealias Item = WhatsAppItems.Item
 
-    /// Makes the ids of items from their unchanged text.
+    /// Makes the ids of items (`OldEntry.source`) from their unchanged text.
     private struct Sources {
         private(set) var first: String?
         /// The latest time so far, and how often each digest has occurred at that time.
@@ -29,9 +32,10 @@ struct WhatsAppReader {
     private var notices: WhatsAppNotices
     private var zone: LocalZone
     private var chat: OldChat
-    /// An id depends on the lines before it, and must never change between releases. Stored ids
-    /// were computed from exactly the lines with a colon and a plain space, notices included. So
-    /// lines with another kind of space after the colon are numbered separately.
+    /// A message's id depends on the lines that the same `Sources` has seen before, and must never
+    /// change between releases. The ids in existing imports count exactly the lines in which a
+    /// colon and a plain space follow the name, notices included. So `plain` gets those lines, and
+    /// `other` gets the lines with another kind of space after the colon.
     private var sources = (plain: Sources(), other: Sources())
     private var previousSeconds = 0
 
@@ -41,7 +45,7 @@ struct WhatsAppReader {
         guard let name = history.options.zone else { throw text.origin.failure(LocalZone.question) }
         let (zone, now) = (try LocalZone(name), history.options.now)
         let writers = try WhatsAppWriters(learning: WhatsAppItems(text, form, zone, now: now), form)
-        for origin in writers.doubts {
+        for origin in writers.uncertainNotices {
             history.warn("this line is taken for a notice of WhatsApp, and left out", at: origin)
         }
         var reader = WhatsAppReader(
@@ -62,7 +66,8 @@ struct WhatsAppReader {
             item.rest.cut(at: ": ")?.before.has("\n") == false
             ? sources.plain.next(item, in: &zone) : sources.other.next(item, in: &zone)
         if form.isMarkedNotice(item, text: text) {
-            // The first notice has the name of the group, or of the other person.
+            // An iPhone writes a notice like a message. The "author" of the first one is the name
+            // of the group chat, or of the other person.
             if chat.places.isEmpty, chat.title == nil { chat.title = name.withoutMarks }
             return follow(notice: text, under: name)
         }
@@ -114,6 +119,8 @@ struct WhatsAppReader {
         let names = chat.authors.ids.map { history.person($0)?.displayName ?? "" }
         chat.members = zip(chat.authors.ids, names).filter { notices.isCreator($1) }.map(\.0)
         chat.former = zip(chat.authors.ids, names).filter { notices.hasLeft($1) }.map(\.0)
+        // A title that is an author's name would make the chat count as direct. So a chat with more
+        // than two authors loses such a title.
         if names.count > 2, names.contains(chat.title ?? "") { chat.title = nil }
         let places = "\(history.files.name)/\(path)".split(separator: "/").suffix(2).reversed()
         chat.title = chat.title ?? places.compactMap { Self.title(inFileName: String($0)) }.first
@@ -123,6 +130,7 @@ struct WhatsAppReader {
         _ = history.add(chat)
     }
 
+    /// The chat's title in a name such as "WhatsApp Chat with Anna.txt", in several languages.
     private static func title(inFileName name: String) -> String? {
         let stem = ["txt", "zip"].contains(name.fileEnding) ? String(name.dropLast(4)) : name
         guard !["_chat", "standard input", "stdin", "."].contains(stem) else { return nil }

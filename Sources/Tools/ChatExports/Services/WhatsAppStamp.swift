@@ -10,6 +10,8 @@ struct WhatsAppStamp {
         var isOfIPhone = false
     }
 
+    /// The part of the day that a word beside the time names. "am" counts as `morning`, and "pm" as
+    /// `evening`.
     private enum DayPart { case morning, noon, evening, night }
 
     /// The words for parts of the day, such as "am" and "pm", in lower case and without dots and
@@ -34,7 +36,7 @@ struct WhatsAppStamp {
         }
         return table
     }()
-    /// Words for "at" and "o'clock", and for "year".
+    /// Words beside the time that say nothing about it: those for "at", "o'clock" and "year".
     private static let fillers: Set<String> = [
         "", "klo", "kl", "à", "às", "um", "uhr", "г", "ч", "น",
     ]
@@ -73,6 +75,8 @@ struct WhatsAppStamp {
         secondsOfDay = (hourOfDay(hour, [before, after]) * 60 + minute) * 60 + (second ?? 0)
     }
 
+    /// Whether the character is invisible: a mark for the direction of writing, or a byte-order
+    /// mark.
     static func isMark(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0x200E, 0x200F, 0x061C, 0x202A...0x202E, 0x2066...0x2069, 0xFEFF: true
@@ -80,7 +84,10 @@ struct WhatsAppStamp {
         }
     }
 
-    /// Reads up to the name, and returns the word after the time.
+    /// Reads up to the author's name, and returns the word after the time. Nil if the line does not
+    /// go on like a timestamp.
+    ///
+    /// - Parameter mayBeBare: whether the name may follow after only a space, without a dash.
     private mutating func end(mayBeBare: Bool) -> String? {
         var ahead = self
         let after = ahead.word()
@@ -88,6 +95,7 @@ struct WhatsAppStamp {
         if form.isOfIPhone {
             guard ahead.take(from: "]") else { return nil }
         } else if isKnown, ahead.take(from: ":") {
+            // The form "date, time: Name: text" has no brackets, but counts as an iPhone's too.
             ahead.form.isOfIPhone = true
         } else if !ahead.takeDash() || ahead.unread.first?.properties.isWhitespace == false {
             // Some phones put the name right after the seconds.
@@ -99,6 +107,8 @@ struct WhatsAppStamp {
         return after
     }
 
+    /// Converts the hour to a 24-hour clock, by the words before and after the time. For example,
+    /// "1 noon" is 13, "11 at night" is 23, and "2 at night" is 2.
     private mutating func hourOfDay(_ hour: Int, _ words: [String]) -> Int {
         guard let word = words.first(where: { !Self.fillers.contains($0) }) else {
             return hour % 24
@@ -151,7 +161,7 @@ struct WhatsAppStamp {
         return count > 0 ? value : nil
     }
 
-    /// The letters up to the next digit or sign, as `dayParts` has them.
+    /// The letters up to the next digit or sign, in lower case and without dots and spaces.
     private mutating func word() -> String {
         var letters = ""
         while letters.utf8.count < 40 {

@@ -5,8 +5,12 @@ import Base
 struct JSONStream {
     /// Finds the end of one JSON value, which may arrive in several pieces.
     private struct Extent {
+        /// `end` is the number of bytes scanned, `lineEnds` counts the line breaks among them, and
+        /// `isInText` says whether the scan is inside a string.
         var (end, lineEnds, depth, isInText) = (0, 0, 0, false)
 
+        /// Scans on, and returns whether the value has ended. With the bit 0x20 set, square
+        /// brackets compare equal to braces.
         mutating func isComplete(in bytes: UnsafeRawBufferPointer) -> Bool {
             while end < bytes.count {
                 let byte = bytes[end]
@@ -31,6 +35,7 @@ struct JSONStream {
     }
 
     private var text: TextStream
+    /// Whether a list or object was just entered, so that no comma comes before the next element.
     private var isAtFirst = false
 
     init(_ text: TextStream) { self.text = text }
@@ -71,7 +76,7 @@ struct JSONStream {
 
     mutating func value() throws(ExportFailure) -> JSONValue {
         if let first = try peek(), ",]}".unicodeScalars.contains(first) {
-            throw origin.failure("JSON: a value is missing, or a comma is too many")
+            throw origin.failure("JSON: a value is missing, or there is an extra comma")
         }
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
@@ -86,6 +91,7 @@ struct JSONStream {
     mutating func skip() throws(ExportFailure) {
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
+            // Drop the scanned bytes. `end` is then 0, or 1 if they ended inside an escape.
             extent.end -= text.take(text.unread.count).count
             guard try text.readMore() else { throw origin.failure(JSONValue.cutOff) }
         }
@@ -93,7 +99,7 @@ struct JSONStream {
     }
 
     mutating func expectEnd() throws(ExportFailure) {
-        guard try peek() == nil else { throw origin.failure("JSON: something follows its end") }
+        guard try peek() == nil else { throw origin.failure("JSON: extra text after the end") }
     }
 
     /// The next character that is no space.

@@ -17,6 +17,7 @@ enum LogInsRun {
         let nodes = cluster.configuration.nodes
         var loop = try ClosedLoop(clientsCount: requests.count)
         var figures: [String: Double] = [:]
+        // The first round is the warm-up, whose figures the second round replaces.
         for seconds in [settings.warmUpSeconds, settings.seconds] {
             let end = SystemClock.instant() + .seconds(seconds)
             figures = try loop.run { (client, response) throws(BenchFailure) in
@@ -34,7 +35,7 @@ enum LogInsRun {
             peer: Comparison.ourName, caseName: "logins\(requests.count)", values: figures)
     }
 
-    /// Creates one account for each connection, and returns their log-ins.
+    /// Creates one account for each connection, and returns a log-in request for each.
     private static func register(
         _ builder: inout PopulationBuilder
     ) throws(BenchFailure) -> [SessionRequest] {

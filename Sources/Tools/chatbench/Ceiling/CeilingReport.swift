@@ -1,7 +1,7 @@
 public import Base
 
-/// The measured limits of the machine itself. The figures have the same names as those of a load on
-/// a cluster.
+/// What the machine achieves without a server: how fast it writes to many sockets, or syncs a file.
+/// The figures have the same names as those of a load on a cluster.
 public struct CeilingReport: Sendable {
     public let settings: CeilingSettings
     public let figures: [(name: String, value: Double)]
@@ -11,7 +11,7 @@ public struct CeilingReport: Sendable {
         self.figures = figures
     }
 
-    /// Runs the measurement. The calling thread writes.
+    /// Runs the measurement. It writes to the sockets or the file on the calling thread.
     public static func measure(_ settings: CeilingSettings) throws(BenchFailure) -> CeilingReport {
         switch settings.kind {
         case .fanOut: try FanOutCeiling.measure(settings)
@@ -48,7 +48,7 @@ public struct CeilingReport: Sendable {
     }
 
     private static let titles = [
-        (figure: "ops_s", title: "a second"),
+        (figure: "ops_s", title: "operations a second"),
         (figure: "p50_us", title: "p50, us"),
         (figure: "p99_us", title: "p99, us"),
         (figure: "srv_cpu_s_100k", title: "writer's CPU, s for 100,000"),

@@ -10,18 +10,22 @@ public enum Comparison {
         public let others: [Other]
     }
 
+    /// One benchmark case of one system.
     public struct Other: Hashable, Sendable {
         public let peer: String
         public let caseName: String
     }
 
-    /// Rookery's name in the lines of figures.
+    /// Rookery's name in the benchmark's results, which name the system of each measurement.
     public static let ourName = "rookery"
     /// The name of another checkout of Rookery that is measured side by side with this one.
     public static let otherCheckoutName = "rookery-other"
     /// The name for the machine's own limits, as measured by `chatbench ceiling`.
     public static let ceilingName = "ceiling"
 
+    /// In the names of cases, `8x32` means 8 connections with 32 requests in flight each. A case
+    /// that ends in `_any` (Rookery) or `_all3` (a peer) spreads its connections over all nodes.
+    /// "nofsync" means that the peer does not sync its writes to the disk.
     public static let rows = [
         Row(
             caseName: "256x1",
@@ -79,6 +83,7 @@ public enum Comparison {
             others: [other("postgres", "search_rare")]),
     ]
 
+    /// The peers' cases with 256 requests in flight, over many connections.
     private static let by256 = [
         other("etcd", "put_c256"), other("zookeeper", "set_256x1"),
         other("rabbitmq", "pub_256x1"), other("rabbitmq", "pub_64x4"),

@@ -2,8 +2,8 @@ import Base
 import Glibc
 import SystemIO
 
-/// Kills a leader while clients of the surviving nodes write. Measures the time until one of them
-/// has a write accepted that it sent afterwards.
+/// Kills the leader of a coordination service while ZooKeeper clients of the surviving nodes write.
+/// Measures the time from the kill until a write is accepted that was sent after the kill.
 struct FailoverRun {
     private static let warmUp: Duration = .seconds(2)
     private static let timeout: Duration = .seconds(60)
@@ -17,7 +17,8 @@ struct FailoverRun {
         clients = servers.map { FailoverClient(of: $0, in: loop) }
     }
 
-    /// - Returns: the time from the signal to the reply.
+    /// Returns the time from the kill until a write sent after it is accepted. Throws if none is
+    /// accepted within `timeout`.
     static func measure(_ settings: FailoverSettings) throws(BenchFailure) -> Duration {
         let servers = try settings.ports.map(server)
         return try BenchFailure.catching {
@@ -30,7 +31,10 @@ struct FailoverRun {
             guard kill(settings.process, SIGKILL) == 0 else {
                 throw SystemCallFailure("kill", code: errno)
             }
-            return try run.write(until: killedAt + timeout, after: killedAt) - killedAt
+            guard let acceptedAt = try run.write(until: killedAt + timeout, after: killedAt) else {
+                throw SystemCallFailure("write", code: ETIMEDOUT)
+            }
+            return acceptedAt - killedAt
         }
     }
 
@@ -43,11 +47,11 @@ struct FailoverRun {
 
     /// Lets the clients write until `end`, or until a write is accepted that was sent after `mark`.
     ///
-    /// - Returns: when that happened.
+    /// - Returns: when that write was accepted; nil if `end` came first.
     @discardableResult
     private func write(
         until end: Instant, after mark: Instant? = nil
-    ) throws(SystemCallFailure) -> Instant {
+    ) throws(SystemCallFailure) -> Instant? {
         var acceptedAt: Instant?
         while acceptedAt == nil {
             let now = SystemClock.instant()
@@ -61,6 +65,6 @@ struct FailoverRun {
                 }
             }
         }
-        return acceptedAt ?? end
+        return acceptedAt
     }
 }

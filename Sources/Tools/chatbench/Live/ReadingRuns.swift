@@ -10,7 +10,8 @@ struct ReadingRuns {
     private let cluster: BenchCluster
     private let person: Population.Person
 
-    /// An operation is the first page of the list, as an app asks for it at its start.
+    /// `chatbench lists`: one measured operation fetches the first page of the chat list, as an app
+    /// does at its start.
     static func measureLists(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure)
         -> FigureLine
     {
@@ -20,13 +21,16 @@ struct ReadingRuns {
             try cluster.call(list, to: node.id)
         }
         var loop = try ClosedLoop(clientsCount: settings.connections)
+        // The last body that was checked. An equal body needs no decoding.
         var checked: Bytes?
         var figures: [String: Double] = [:]
+        // The first round is the warm-up, whose figures the second round replaces.
         for seconds in [settings.warmUpSeconds, settings.seconds] {
             let end = SystemClock.instant() + .seconds(seconds)
             figures = try loop.run { (client, response) throws(BenchFailure) in
                 if let response, response.body != checked {
                     let page: ConversationPage = try PopulationBuilder.decode(response, of: "list")
+                    // The people are the other member of each chat, and the user.
                     guard page.chats.count == min(settings.chats, Page.limitDefault),
                         page.people.count == page.chats.count + 1
                     else {
@@ -42,7 +46,8 @@ struct ReadingRuns {
             peer: Comparison.ourName, caseName: "lists\(settings.chats)", values: figures)
     }
 
-    /// An operation is one page of a search for a word that no message has.
+    /// `chatbench search`: one measured operation fetches one page of a search for a word that no
+    /// message has.
     static func measureSearch(_ settings: LoadSettings, _ cluster: BenchCluster)
         throws(BenchFailure) -> FigureLine
     {
@@ -50,6 +55,7 @@ struct ReadingRuns {
         var loop = try ClosedLoop(clientsCount: 1)
         var began = SystemClock.instant()
         let end = began + .seconds(settings.seconds)
+        // The longest time for all pages of one search.
         var longest = Duration.zero
         var figures = try loop.run { (_, response) throws(BenchFailure) in
             var cursor: String?

@@ -2,8 +2,9 @@ import Base
 import ChatWire
 import SystemIO
 
-/// Measures what phones cause besides messages: syncs of their chat lists, and notifications while
-/// they are offline. The two are measured one after the other, to separate their CPU times.
+/// Measures what phones cause besides messages: `sync` frames, which ask for the chats that have
+/// changed, and notifications while they are offline. The two are measured one after the other, to
+/// separate their CPU times.
 struct PhoneDay {
     /// Each user's chats with offline users, in addition to the one chat with a connected user.
     static let absentChatsPerUser = 19
@@ -12,10 +13,12 @@ struct PhoneDay {
     private let settings: MessengerSettings
     private let servers: ServerProcesses
     private var hook: NotificationHook?
+    /// For each user, the cursor from the last sync.
     private var cursors: [Bytes?]
     /// When each unanswered sync was sent, by the id of its frame.
     private var syncs: [Int64: Instant] = [:]
     private var syncTimes = Histogram()
+    /// The chats that syncs have listed.
     private var rowsCount = 0
     private var figures: [String: Double] = [:]
 
@@ -33,6 +36,7 @@ struct PhoneDay {
     }
 
     private mutating func measureSyncs(_ load: inout LoadRun) throws(BenchFailure) {
+        // Each user's first sync lists all chats, so it is not measured.
         try sync(count: settings.connections, &load)
         (syncTimes, rowsCount) = (Histogram(), 0)
         let count = settings.messagesCount(inSeconds: settings.seconds)
@@ -68,6 +72,7 @@ struct PhoneDay {
             .suffix(Self.absentChatsPerUser * settings.connections)
             .prefix(settings.messagesCount(inSeconds: settings.seconds))
         let (start, before) = (SystemClock.instant(), servers.threadTimes())
+        // Each message must cause a notification with a badge, the user's unread count.
         let wantedCount = (hook?.badgesCount ?? 0) + chats.count
         for (number, chat) in chats.enumerated() {
             try awaitTurn(number, since: start, &load)
@@ -82,6 +87,7 @@ struct PhoneDay {
         }
     }
 
+    /// Waits until operation `number` is due, at the rate of `settings`.
     private mutating func awaitTurn(
         _ number: Int, since start: Instant, _ load: inout LoadRun
     ) throws(BenchFailure) {

@@ -5,13 +5,15 @@ import LogStorage
 import Placement
 import SystemIO
 
-/// Measures the costs for `clusterctl plan`, one kind of load after the other.
+/// Measures unit costs, such as the memory of a connection or the CPU time of a message, one kind
+/// of load after the other. `clusterctl plan` multiplies them by a workload to size a cluster.
 struct PlanCostsRun {
     private let cluster: BenchCluster
     private let settings: LoadSettings
     private let servers: ServerProcesses
     private var costs = PlanCosts()
 
+    /// Each node has a replica of every group, so this is the number of nodes.
     private var replicas: Double { Double(servers.processes.count) }
     private var textBytes: Double { Double(settings.textBytes) }
 
@@ -52,10 +54,12 @@ struct PlanCostsRun {
         crowd.place = .node(cluster.configuration.nodes[0].id)
         let figures = try CrowdRun.measure(crowd, cluster)
         costs[.connectionMemory] = try Self.figure("socket_bytes", of: figures)
+        // 1 % of a core is 10,000 microseconds a second.
         costs[.connectionTime] =
             try Self.figure("idle_cpu_percent", of: figures) * 10_000 / Double(crowd.connections)
     }
 
+    /// Measures the memory of an account and of a chat.
     private mutating func measureMembership() throws(BenchFailure) {
         var shape = settings
         (shape.accounts, shape.chats, shape.connections) = (30_000, 100, 1)
@@ -71,6 +75,7 @@ struct PlanCostsRun {
         costs[.chatMemory] = grown / Double(rounds * shape.chats) - costs[.accountMemory]
     }
 
+    /// Measures the network traffic of a message and of a delivery, and a message's space on disk.
     private mutating func measureBytes() throws(BenchFailure) {
         var shape = settings
         shape.warmUpSeconds = 1
@@ -89,20 +94,23 @@ struct PlanCostsRun {
         costs[.messageDisk] = try storedBytesPerEntry() - textBytes
     }
 
-    /// Measures CPU times with the loads of `chatbench messenger`. A closed loop into a few chats
-    /// makes larger batches than real users do, so its times would be too low.
+    /// Measures CPU times with the loads of `chatbench messenger`. Clients that write to a few
+    /// chats as fast as they can cause larger batches than real users do, so their times would be
+    /// too low.
     private mutating func measureTimes() throws(BenchFailure) {
-        let (group, busy, direct) = (try talk(.group), try talk(.directBusy), try talk(.direct))
+        let group = try runMessenger(.group)
+        let busy = try runMessenger(.directBusy)
+        let direct = try runMessenger(.direct)
         costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
         costs[.connectTime] = try Self.figure("connect_cpu_us", of: direct)
         costs[.firstThreadPercent] = try Self.figure("first_thread_pct", of: busy)
         let time = { (line) throws(BenchFailure) in try Self.figure("message_cpu_us", of: line) }
-        let plainShare = try time(try talk(.directPlain)) / time(direct)
+        let plainShare = try time(try runMessenger(.directPlain)) / time(direct)
         costs.divideDirectMessage(
             microseconds: try time(busy), plainShare: plainShare, replicas: replicas)
     }
 
-    private func talk(_ load: MessengerSettings) throws(BenchFailure) -> FigureLine {
+    private func runMessenger(_ load: MessengerSettings) throws(BenchFailure) -> FigureLine {
         let line = try MessengerRun.measure(
             try load.with(\.seconds, settings.seconds).checked(), cluster)
         guard line.isComplete else { throw .answer("messages were lost or doubled: \(line.text)") }
@@ -150,7 +158,7 @@ struct PlanCostsRun {
         }
         let entries = newest.values.reduce(0) { $0 + $1.rawValue }
         guard bytes > 0, entries > 0 else {
-            throw .usage("too few messages for a run: raise --seconds")
+            throw .usage("too few messages for a history file: raise --seconds")
         }
         return Double(bytes) / Double(entries)
     }

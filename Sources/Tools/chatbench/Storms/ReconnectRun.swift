@@ -8,10 +8,12 @@ import SystemIO
 /// a message meanwhile, so that there is something to sync.
 struct ReconnectRun: ~Copyable {
     private static let timeout: Duration = .seconds(120)
+    /// At the start, a further client is added only while at most this many are still connecting.
     private static let connectingMaximum = 128
     private static let text: Bytes = "Are you back?"
 
     private let population: Population
+    /// The clients. Those with even numbers write, each to the next client.
     private var crowd: Crowd
     /// The clients that have lost their connection. Nil until all have connected for the first
     /// time.
@@ -19,8 +21,11 @@ struct ReconnectRun: ~Copyable {
     private var firstLossAt: Instant?
     /// The clients that have caught up, and have not lost their node since.
     private var synced: Set<Int> = []
+    /// The clients that have got their partner's message.
     private var readers: Set<Int> = []
+    /// How often a client got the message again after it already had it.
     private var doubledCount = 0
+    /// The failed attempts to connect again.
     private var failuresCount = 0
 
     static func measure(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure)
@@ -85,6 +90,7 @@ struct ReconnectRun: ~Copyable {
         let isWriter = client.isMultiple(of: 2)
         switch report {
         case .caughtUp: synced.insert(client)
+        // The node has only sent the client to its home node, which is no loss.
         case .disconnected(.goneAway(.ring)): break
         case .disconnected:
             synced.remove(client)

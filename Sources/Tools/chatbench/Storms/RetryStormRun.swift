@@ -4,8 +4,10 @@ import SystemIO
 /// Clients want to send three times what a cluster can take, and retry each refused message as the
 /// protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
 struct RetryStormRun: ~Copyable {
-    private static let factor = 3.0
-    /// The messages in flight of each connection, in the closed loop that finds the best rate.
+    /// The offered rate during the overload, as a multiple of the best measured rate.
+    private static let overloadFactor = 3.0
+    /// The messages in flight of each connection while the best rate is measured. Several at once
+    /// let the nodes form larger batches.
     private static let batchedWindow = 4
     /// A node stops shedding load within this time after an overload.
     private static let settlingTime: Duration = .seconds(3)
@@ -14,6 +16,7 @@ struct RetryStormRun: ~Copyable {
     private static let recoveryTimeout: Duration = .seconds(30)
     private static let turnTimeout: Duration = .milliseconds(2)
 
+    /// The clients, with the record (`ledger`) of their messages.
     private var load: LoadRun
     private var nextConnection = 0
     private var figures: [String: Double] = [:]
@@ -30,7 +33,8 @@ struct RetryStormRun: ~Copyable {
         try run.load.connect()
 
         // Clients under normal load send one message at a time, which costs a node more than
-        // batches. So that rate is the capacity.
+        // batches. So the normal load is half of the rate that such clients reach (`capacity`),
+        // while the overload is based on the rate with batches, if that is higher (`best`).
         let capacity = try run.closedLoopRate(window: 1)
         let best = max(capacity, try run.closedLoopRate(window: batchedWindow))
         try run.load.drain()
@@ -38,7 +42,7 @@ struct RetryStormRun: ~Copyable {
         try run.offer(capacity / 2, for: settlingTime)
         let calmMicroseconds = try run.p99Microseconds(at: capacity / 2, for: measuringTime)
         (run.figures["best_s"], run.figures["calm_p99_us"]) = (best, calmMicroseconds)
-        try run.overload(at: best * factor)
+        try run.overload(at: best * overloadFactor)
         try run.recover(at: capacity / 2, calmMicroseconds: calmMicroseconds)
         try run.check(cluster)
         return FigureLine(peer: Comparison.ourName, caseName: "retry_storm", values: run.figures)
@@ -46,6 +50,7 @@ struct RetryStormRun: ~Copyable {
 
     // MARK: Phases
 
+    /// The rate of acknowledgements while each connection keeps `window` messages in flight.
     private mutating func closedLoopRate(window: Int) throws(BenchFailure) -> Double {
         try keep(window, for: .seconds(1))
         load.tally.latencies = Histogram()
@@ -72,6 +77,8 @@ struct RetryStormRun: ~Copyable {
 
     /// Measures how soon the backlog is gone and the latency is normal again. The figure of a step
     /// that does not end in time is left out.
+    ///
+    /// - Parameter calmMicroseconds: the 99th percentile of the latency before the overload.
     private mutating func recover(at rate: Double, calmMicroseconds: Double) throws(BenchFailure) {
         let start = SystemClock.instant()
         // The backlog counts as gone when no more than half a second's messages are outstanding.
@@ -81,6 +88,7 @@ struct RetryStormRun: ~Copyable {
         }
         let emptyAt = SystemClock.instant()
         figures["backlog_us"] = Double(LoadRun.microseconds(emptyAt - start))
+        // Latency counts as normal up to twice its calm value, or 50 ms above it if that is more.
         let normalMicroseconds = max(2 * calmMicroseconds, calmMicroseconds + 50_000)
         while SystemClock.instant() - emptyAt < Self.recoveryTimeout {
             let p99 = try p99Microseconds(at: rate, for: .seconds(1))
@@ -109,7 +117,7 @@ struct RetryStormRun: ~Copyable {
 
     // MARK: Sending
 
-    /// A closed loop with `window` unacknowledged messages on each connection.
+    /// Keeps `window` unacknowledged messages on each connection.
     private mutating func keep(_ window: Int, for duration: Duration) throws(BenchFailure) {
         let end = SystemClock.instant() + duration
         while SystemClock.instant() < end {
@@ -124,7 +132,8 @@ struct RetryStormRun: ~Copyable {
         }
     }
 
-    /// An open loop over all connections in turn. A client whose queue is full skips its message.
+    /// Sends at a fixed rate over all connections in turn, without waiting for acknowledgements. A
+    /// client whose queue is full skips its message.
     private mutating func offer(_ rate: Double, for duration: Duration) throws(BenchFailure) {
         var due = SystemClock.instant()
         let (end, interval) = (due + duration, Duration.seconds(1 / rate))

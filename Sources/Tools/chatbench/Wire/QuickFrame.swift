@@ -1,16 +1,18 @@
 public import Base
 
-/// The two most frequent frames, read by their first JSON fields only.
+/// The two most frequent frames from a server, read by their first JSON fields only, to save the
+/// benchmark's CPU time.
 ///
-/// `{"op":"ok","id":7,"seq":12,...` and `{"op":"entry","push":3,...`, as servers write them. For
-/// other frames the initializers return nil, and the caller decodes the whole frame.
+/// They begin with `{"op":"ok","id":7,"seq":12,` and `{"op":"entry","push":3,`. For other frames
+/// the initializers return nil, and the caller decodes the whole frame.
 public enum QuickFrame: Hashable, Sendable {
     /// The server has stored the message of the request `id`, at the position `seq` of its chat.
     case acknowledged(id: UInt64, seq: UInt64)
     /// A chat's entry. `push` is the frame's number among those pushed to the session.
     case entry(push: UInt64)
 
-    /// The latest offset at which `client_id` can begin, since only numbers and a kind precede it.
+    /// How many bytes of an entry's frame are searched for `seq` or `client_id`. Only numbers and
+    /// the entry's kind come before these fields.
     private static let clientIDPlaceMaximum = 240
 
     public init?(scanning frame: Bytes) {
@@ -31,13 +33,14 @@ public enum QuickFrame: Hashable, Sendable {
         }
     }
 
-    /// The position of an entry; nil if there is none before the text.
+    /// The entry's `seq`; nil if it is not near the frame's beginning.
     static func seq(inEntry frame: UnsafeRawBufferPointer) -> UInt64? {
         var scan = ByteScan(frame)
         return scan.skip(through: #""seq":"#, within: clientIDPlaceMaximum) ? scan.member() : nil
     }
 
-    /// The client id of an entry; nil if there is none before the text.
+    /// The entry's `client_id`; nil if it is not near the frame's beginning. It is a UUID: 36
+    /// characters, of which those at the offsets 8, 13, 18 and 23 are dashes.
     public static func clientID(inEntry frame: UnsafeRawBufferPointer) -> ClientMessageID? {
         var scan = ByteScan(frame)
         guard scan.skip(through: #""client_id":""#, within: clientIDPlaceMaximum),

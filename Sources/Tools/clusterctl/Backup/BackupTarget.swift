@@ -4,22 +4,29 @@ import HistoryStorage
 import SystemIO
 
 /// Where a backup goes: a folder or a bucket.
+///
+/// A backup first captures the state of each replica group: the leader keeps that state until the
+/// backup has copied it. Then the history files (runs) and attachment parts follow. The manifest,
+/// which lists all files, is written last.
 protocol BackupTarget {
     /// The folder into which files are fetched, and in which they are checked.
     var files: BackupFolder { get }
     /// The backup that the new one continues, and whose files it can use.
     var previous: BackupManifest? { get }
-    /// The backup that the new one will replace. A cluster with another history is refused.
+    /// The backup that the new one will replace; nil in a bucket, which keeps many backups. The new
+    /// backup is refused unless the cluster's data continues the data in the replaced one.
     var replaced: BackupManifest? { get }
     /// The word for the target in messages: "folder" or "bucket".
     var noun: String { get }
 
-    /// Called when the groups have been captured.
+    /// Called when the groups have been captured. `lease` is the backup's right to change a bucket.
+    /// It lasts while the nodes confirm that no newer backup has begun.
     func begin(under lease: BackupLease)
-    /// Called when all states have been read. A target with several series selects the one that
-    /// these states continue.
+    /// Called when `cut` has checked the states of all groups. A bucket can have several series,
+    /// which are folders of backups that continue each other. The target now selects the series
+    /// that these states continue.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure)
-    /// Lets files that are on their way make progress.
+    /// Continues the uploads to a bucket that are under way.
     func advance() throws(ControlFailure)
     /// Removes the states and unfinished files of captures that did not become a backup.
     func removeLeftovers() throws(ControlFailure)
@@ -39,8 +46,8 @@ final class FolderTarget: BackupTarget {
     let files: BackupFolder
     let previous: BackupManifest?
     private let lock: FolderLock
-    /// The layout follows the cluster's format, so that the cluster's release can read and continue
-    /// the backup.
+    /// Whether attachment parts go into subfolders. That follows the cluster format, so that the
+    /// cluster's release can read and continue the backup.
     private var layout = DataFolder.Layout.flat
 
     var replaced: BackupManifest? { previous }
@@ -55,7 +62,7 @@ final class FolderTarget: BackupTarget {
         (self.files, self.previous) = (files, previous)
     }
 
-    /// The folder's lock keeps other backups out.
+    /// A folder needs no lease, because its lock keeps other backups out.
     func begin(under lease: BackupLease) {}
 
     func choosePrevious(for cut: CutCheck) { layout = DataFolder.Layout(cut.format) }

@@ -6,8 +6,9 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Copies the history files (runs) and attachment parts that the captured states need to a target,
-/// each from an intact copy.
+/// Copies history files (runs) and attachment parts from the nodes to a backup's folder or bucket,
+/// the target. Before that, each leader has captured its replica group's state for the backup.
+/// These states decide which files are needed. Each file comes from an intact copy.
 struct HistoryTransfer {
     private let target: any BackupTarget
     /// The history files of the target's earlier backup.
@@ -17,7 +18,9 @@ struct HistoryTransfer {
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
-    /// The flushes that belong to each captured group's history.
+    /// For each captured group, what decides whether a history file belongs to the group's history.
+    /// After a restore or a recovery, a group makes some flushes again with other messages, and the
+    /// older files with those numbers must not be used.
     var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
     /// The history files that only the target had intact during the last `copy`.
@@ -73,7 +76,8 @@ struct HistoryTransfer {
                 choice.giveUp(run, because: reason)
                 continue
             }
-            // Wait for a file that no node lists, because the nodes may still be writing it.
+            // A gap is a range of flushes without a file. If no node lists a file for it, wait,
+            // because the nodes may still be writing that file.
             let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
             deadline = end
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
@@ -88,9 +92,9 @@ struct HistoryTransfer {
         }
     }
 
-    /// Throws if a node has yet to write one of the missing flushes, because they are then not
-    /// lost. A node offers such a file from memory only if it has captured the group, and never
-    /// with a program from before format 7.
+    /// Checks that the missing flushes are really lost. Throws if a node has one in memory, and has
+    /// yet to write its file. The backup cannot always get such a file: only the node that has
+    /// captured the group serves it from memory, and not if its program is from before format 7.
     private static func expectLoss(
         of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
     ) throws(ControlFailure) {
@@ -105,6 +109,7 @@ struct HistoryTransfer {
                 + " problems\" says. Then run the command again: it keeps what it has copied.")
     }
 
+    /// Asks each node which history files it has of the group, and adds them to `choice`.
     private func list(
         into choice: inout RunChoice, from source: BackupSession.Source,
         in session: inout BackupSession
@@ -119,8 +124,10 @@ struct HistoryTransfer {
             try session.record(status, of: node.id)
             for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
-                    throw .bad("\(node.id) calls \"\(file.name)\" a run")
+                    throw .bad("\(node.id) lists an invalid history file, \"\(file.name)\"")
                 }
+                // A node's damaged copy is useless, so only the target (`folder`) may have it
+                // intact.
                 choice.add(Run(name, bytes: file.bytes), at: file.isDamaged ? .folder : holder)
             }
         }
@@ -139,7 +146,7 @@ struct HistoryTransfer {
                 }
             }
             return [
-                "cannot copy the files history-… of the seals \(gap.lowerBound) to"
+                "cannot copy the files history-… of the flushes \(gap.lowerBound) to"
                     + " \(gap.upperBound), without which older messages of the chats in \(group)"
                     + " cannot be read: \(session.explanation(["no node lists them"]))"
             ]
@@ -164,6 +171,7 @@ struct HistoryTransfer {
     private mutating func obtain(
         _ run: Run, first: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {
+        // Tell the nodes that the backup still runs.
         try session.keep()
         guard !target.has(run) else { return nil }
         var reasons: [String] = []
@@ -178,6 +186,7 @@ struct HistoryTransfer {
         return session.explanation(reasons)
     }
 
+    /// Copies a history file from one node, and checks it. Returns why that failed; nil on success.
     private func copy(
         _ run: Run, from node: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {
@@ -207,7 +216,8 @@ extension BackupSession {
         nodes.filter { $0.id == first.id } + nodes.filter { $0.id != first.id }
     }
 
-    /// What the nodes said, and which ones could not be asked.
+    /// Joins the reasons why a file could not be copied, and names the nodes that could not be
+    /// asked.
     func explanation(_ reasons: [String]) -> String {
         (reasons + absentNodes.map { "\($0) takes no part in the backup" }).joined(separator: "; ")
     }

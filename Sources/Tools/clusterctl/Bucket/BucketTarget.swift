@@ -4,13 +4,16 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Takes a backup into a bucket. Each history file and attachment part passes through a scratch
-/// folder, where it is checked. The states wait there until a capture has become a backup.
+/// Takes a backup into a bucket. Each history file and attachment part passes through a temporary
+/// (scratch) folder, where it is checked. The states of the replica groups wait in that folder
+/// until the end, because the backup may have to fetch newer states.
+///
+/// A series is a folder in the bucket whose backups continue each other and share their files.
 final class BucketTarget: BackupTarget {
     let files: BackupFolder
     private let scratch: ScratchFolder
     private let bucket: Bucket
-    /// Nil if all backups stay.
+    /// How many of the newest backups `--keep` keeps; nil if all backups stay.
     private let keptCount: Int?
     private var writer: SeriesWriter<Bucket>
     private var pruning: SeriesPruning<Bucket>
@@ -40,6 +43,8 @@ final class BucketTarget: BackupTarget {
 
     func begin(under lease: BackupLease) { bucket.lease = lease }
 
+    /// Chooses the series that the new backup continues. `cut` has read the states of the replica
+    /// groups that the new backup has captured.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure) {
         if let prefix = cut.attachmentPrefix(around: bucket.address.description) {
             throw .bad(
@@ -75,9 +80,10 @@ final class BucketTarget: BackupTarget {
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
         for group in manifest.groups { try store(group.state) }
         try bucket.finishUploads()
+        // Fail if a lifecycle rule has archived files that this backup shares with earlier ones.
         try bucket.probe(writer.oldestReusedKeys(of: manifest))
-        // From here on, each step checks the lease itself, and cleans up if another backup has
-        // begun.
+        // The lease is the nodes' confirmation that no other backup has begun. From here on, each
+        // step checks the lease itself, and cleans up if another backup has begun.
         guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
         let name = try bucket.address.access {
@@ -108,7 +114,7 @@ final class BucketTarget: BackupTarget {
         return [expiry, newSeries].compactMap(\.self)
     }
 
-    /// Adds the facts that only a backup into a bucket has.
+    /// Adds the lines (`facts`) and the JSON members that only a backup into a bucket has.
     func describe(in summary: inout BackupSummary) {
         let (address, sent) = (bucket.address, writer.sent)
         let bytes = sent.map(\.bytes).reduce(0, +)

@@ -5,13 +5,14 @@ import Configuration
 import SystemIO
 
 /// The state of a cluster for a bug report. Everything that the nodes report is filtered by
-/// `BundleFields`.
+/// `BundleFields`, whose lists (`texts`) name the JSON strings that may stay.
 struct SupportBundle {
     /// The nodes that have answered.
     let nodes: [NodeID]
     /// The sections that could not be read. The reasons are printed but not stored in the bundle,
     /// since they quote the nodes' errors.
     private(set) var missing: [(part: String, reason: String)] = []
+    /// The sections of the bundle, by name.
     private var parts = JSONObject()
 
     var json: JSONValue {

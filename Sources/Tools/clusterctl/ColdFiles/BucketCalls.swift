@@ -3,15 +3,21 @@ import Base
 import Configuration
 import SystemIO
 
-/// What the `bucket` commands ask of the nodes. Each request may be retried.
+/// What the `bucket` commands ask of the nodes about the S3 bucket for old attachments. Each
+/// request is safe to retry.
 struct BucketCalls {
     /// What the nodes have found when each tried the bucket.
     struct NodeTests {
+        /// A sentence for each reason why nodes cannot use the bucket.
         let faults: [String]
+        /// The nodes that did not answer.
         let silent: [NodeID]
         let answers: [BucketAccess]
 
+        /// Whether a node has found this cluster's id in the bucket's object `owner`, which names
+        /// the one cluster that may change the objects.
         var isOwned: Bool { answers.contains(where: \.isOwned) }
+        /// Set if a lifecycle rule of the bucket will delete objects: the date and the rule's name.
         var expiry: String? { answers.compactMap(\.expiry).first }
 
         var warnings: [String] {
@@ -48,7 +54,7 @@ struct BucketCalls {
         for _ in 1..<Self.attemptsMaximum {
             switch try endpoints.askAny(call) {
             case .success(let shape): return shape
-            case .failure(let failure) where failure.mayPass: try pause(Self.retryDelay)
+            case .failure(let failure) where failure.isTemporary: try pause(Self.retryDelay)
             case .failure(let failure): throw failure.asControlFailure()
             }
         }
@@ -75,7 +81,8 @@ struct BucketCalls {
         return try calls.map(ask)
     }
 
-    /// Has each node try the bucket, since each has its own server and key.
+    /// Has each node try the bucket, since each has its own settings for the S3 server and the
+    /// access key.
     func testNodes(at address: String) throws(ControlFailure) -> NodeTests {
         let call = AdminRoutes.testBucket(BucketOrder(address: address))
         let tests = NodeResponses(try endpoints.ask(all: endpoints.allNodes, call)) {
@@ -85,10 +92,11 @@ struct BucketCalls {
         for (node, failure) in tests.failed where !failure.isUnreachable {
             causes["\(failure)", default: []].append(node.id)
         }
+        // If one node finds the object `owner` and another does not, they use different servers.
         let witness = tests.answered.first(where: \.value.isOwned)?.node.id
         for (node, access) in tests.answered where !access.isOwned {
             guard let witness else { break }
-            causes["the server is not that of \(witness)", default: []].append(node.id)
+            causes["uses another S3 server than \(witness)", default: []].append(node.id)
         }
         return NodeTests(
             faults: causes.map { "\(Diagnosis.names($1)): \(Table.printable($0))" },
@@ -119,6 +127,8 @@ struct BucketCalls {
     ) throws(ControlFailure) -> (BucketStatus, ControlStatus) {
         guard let limit else { return (first, .good) }
         let (deadline, progress) = (SystemClock.instant() + limit, ProgressLines())
+        // Attachments move to the bucket at a certain age, and more reach it all the time. So wait
+        // only for those that were old enough at the start (`dueBy`).
         let call = AdminRoutes.bucket(BucketProgressQuery(dueBy: first.dueBy))
         var (status, line) = (first, first.line)
         while !isOver(status) {
@@ -139,7 +149,8 @@ struct BucketCalls {
         return (status, .good)
     }
 
-    /// What the nodes still fetch, and the problems that can hold the work up.
+    /// How many attachment parts the nodes still have to fetch, and the problems that can delay
+    /// moving attachments into the bucket or back.
     private func obstacles() throws(ControlFailure) -> [String] {
         let survey = try ClusterReport(endpoints.widened.limited(to: .seconds(3))).survey
         let replicas = survey.reports.flatMap { $0.holdings?.replicas ?? [] }
@@ -152,7 +163,7 @@ struct BucketCalls {
 }
 
 extension AdminCallFailure {
-    fileprivate var mayPass: Bool {
+    fileprivate var isTemporary: Bool {
         switch self {
         case .noAnswer: true
         case .refused(_, let error):

@@ -1,7 +1,17 @@
 import Base
 
-/// The result of a `BucketCheck`. It counts all objects, and keeps the first names of each kind.
+/// The result of a `BucketCheck`, which compares the objects in the bucket with the attachment
+/// parts that the cluster keeps there. It counts all objects, but keeps the keys of at most
+/// `namesMaximum` objects of each kind.
 struct BucketFindings {
+    /// What was found or done for one object. These kinds need explaining:
+    ///
+    /// - `archived`: the object is in a storage class that cannot be read directly.
+    /// - `stray`: its group does not have the part, and can never get it.
+    /// - `unknown`: its name is not that of a part, or its group has not reached the part's flush.
+    /// - `restored`: the check has uploaded it again, from a backup or a node's copy.
+    /// - `lost`: the check has deleted the part's attachment, because of `--accept-loss`.
+    /// - `deleted`: it was a stray, and the check has deleted it.
     enum Kind: String, CaseIterable {
         case missing, damaged, archived, unreadable, stray, unknown, restored, lost, deleted
     }
@@ -27,7 +37,7 @@ struct BucketFindings {
 
     static func advice(onExpiry expiry: String) -> String {
         "remove the rule of the bucket that deletes its objects (\(Table.printable(expiry)))."
-            + " Until then, no further file leaves the disks"
+            + " Until then, the nodes evict no more local copies"
     }
 
     func count(of kind: Kind) -> Int { counts[kind] ?? 0 }

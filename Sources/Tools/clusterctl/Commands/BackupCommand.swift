@@ -11,7 +11,7 @@ struct BackupCommand: Command {
             .init("FOLDER", help: "new, empty or with an earlier backup; or s3://BUCKET/PREFIX")
         ],
         options: [
-            .init("--keep", "COUNT", help: "in a bucket, then delete all but the newest backups"),
+            .init("--keep", "COUNT", help: "in a bucket, keep only the newest COUNT backups"),
             .init("--accept-loss", help: "leave out the files that no node can supply"),
             BucketOptions.scratchOption,
         ],
@@ -43,7 +43,7 @@ struct BackupCommand: Command {
         path = arguments.operands[0]
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: a backup needs the leaders of all groups")
+            throw .usage("--node cannot be used: a backup needs the leaders of all groups")
         }
         acceptsLoss = arguments.has("--accept-loss")
         address = try BucketAddress(path)
@@ -58,6 +58,8 @@ struct BackupCommand: Command {
             }
             return
         }
+        // A series is a folder in the bucket whose backups continue each other. An address may end
+        // with the name of a series only in commands that read a backup.
         guard prefix.removeChoice() == nil else {
             throw .usage("a backup chooses its series itself: name only \(prefix)")
         }
@@ -92,6 +94,7 @@ struct BackupCommand: Command {
         var transfer = BackupTransfer(from: endpoints, to: target)
         transfer.acceptsLoss = acceptsLoss
         let manifest = try transfer.run()
+        // These are the history files of which only the earlier backup had an intact copy.
         let rescued = transfer.rescuedRuns.map(\.name.description)
         for name in rescued {
             console.writeError(
@@ -117,9 +120,10 @@ struct BackupCommand: Command {
     private static func recordCompletion(
         _ endpoints: AdminEndpoints, _ console: inout some Console
     ) throws(ControlFailure) -> Bool {
+        // Nodes ignore the id of the backup in this step, so 0 will do.
         let call = AdminRoutes.backup(BackupRequest(.completed, of: 0))
         var reasons: [String] = []
-        // Ask the nodes that answer first, so that a node that hangs causes no delay.
+        // Begin with the nodes that answer a health check, so that one that hangs causes no delay.
         let probes = try endpoints.askAll(AdminRoutes.health())
         for probe in probes.filter(\.isReached) + probes.filter({ !$0.isReached }) {
             guard let answer = try endpoints.ask(probe.node, call) else { continue }

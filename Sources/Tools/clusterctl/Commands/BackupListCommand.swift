@@ -2,17 +2,21 @@ import Backup
 import Base
 
 /// `clusterctl backups`
+///
+/// A series is a folder in the bucket whose backups continue each other and share their files. Each
+/// backup has a manifest, which lists its files.
 struct BackupListCommand: Command {
     static let description = CommandDescription(
         path: ["backups"], summary: "Lists the backups in a bucket.",
         operands: [.init("BUCKET", help: "s3://BUCKET/PREFIX")],
         columns: columns,
         details: """
-            Lists the oldest first, each with the address that "restore" takes. It looks whether all
-            files are there, and exits with 1 if one is missing or archived; "restore --check" reads them.
-            It needs no cluster or configuration, only the variables of "clusterctl backup --help".
+            Lists the oldest first, each with the address that "restore" takes. Exits with 1 if a
+            file is missing or in an archive storage class. "restore --check" also reads the files.
+            It needs no cluster or configuration, only the environment variables that
+            "clusterctl backup --help" lists.
             To use the proxy of a configuration, name that file with --config.
-            It also names each series that belongs to a restored cluster, such as that of a drill.
+            It also names each series (a folder of backups) that a restored cluster has written.
             JSON: a list of {address, series, cluster, time, bytes, missing_files, archived_files,
             losses, series_restored_at}.
             """)
@@ -32,10 +36,13 @@ struct BackupListCommand: Command {
         let time: WallTime
         let bytes: Int
         let missingCount: Int
+        /// How many files are in an archive storage class of S3, from which a restore cannot read.
         let archivedCount: Int
+        /// How many attachment parts and ranges of history the backup lacks, because the cluster
+        /// had lost them and the operator gave `--accept-loss`.
         let lossesCount: Int
-        /// When the cluster that writes this series was restored; nil if it never was, or if no
-        /// state could be read.
+        /// When the cluster that writes this series was restored from a backup; nil if it never
+        /// was, or if that time cannot be read from the series' newest backup.
         var restoreTime: WallTime?
 
         var flaws: String {
@@ -84,7 +91,7 @@ struct BackupListCommand: Command {
         var newest: BackupManifest?
         for backup in series.backups {
             do {
-                // A missing manifest was pruned a moment ago.
+                // If the manifest is missing, `backup --keep` has deleted it a moment ago.
                 guard let manifest = try series.manifest(of: backup, in: bucket) else { continue }
                 newest = manifest
                 rows.append(

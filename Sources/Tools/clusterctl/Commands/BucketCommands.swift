@@ -54,8 +54,9 @@ struct BucketOnCommand: Command {
         details: """
             This is no backup: the bucket gets the only copy of each attachment that is older than
             bucket.afterSeconds. Go on running "clusterctl backup", into another place.
-            Each node needs the server and the key in its secret "bucket"; this command needs neither.
-            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            Each node needs the S3 server and the access key in its secret "bucket"; this command
+            needs neither.
+            It may be interrupted and repeated. JSON: as for "clusterctl bucket".
             """)
 
     private let order: BucketOrder
@@ -71,8 +72,8 @@ struct BucketOnCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let calls = try BucketCalls(options)
-        // Test the nodes only if the cluster has no other bucket. Otherwise the cluster's refusal
-        // says more than a test would.
+        // Have each node try to access the bucket, but only if the cluster has no other bucket.
+        // Otherwise the cluster's refusal says more than such a test would.
         let present = try calls.status().address
         if present ?? order.address == order.address {
             let tests = try calls.testNodes(at: order.address)
@@ -89,8 +90,8 @@ struct BucketOnCommand: Command {
             }
         }
         let first = try calls.ask(AdminRoutes.bucketOn(order))
-        // Test again. Only now is there an object `owner`, which shows whether all nodes reach the
-        // same server.
+        // Test again. Only now has the cluster written its id into the object `owner`. A node that
+        // does not find that object reaches another server than the others.
         let tests = try calls.testNodes(at: order.address)
         let expiry = tests.expiry.map { [BucketFindings.advice(onExpiry: $0)] } ?? []
         for warning in tests.faults + expiry + tests.warnings {
@@ -113,7 +114,7 @@ struct BucketOffCommand: Command {
         details: """
             It refuses unless the disks have room. Keep the prefix and the nodes' key until it says
             that no group uses a bucket. Then delete the prefix yourself. Backups are not affected.
-            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            It may be interrupted and repeated. JSON: as for "clusterctl bucket".
             """)
 
     private let waitLimit: Duration?
@@ -155,13 +156,14 @@ struct BucketCheckCommand: Command {
             groups expect. It reads what nodes have failed to read, and \(BucketCheck.sampleCount) random objects.
             To check a backup, use "clusterctl restore --check".
             It may be interrupted and repeated, and names up to \(BucketFindings.namesMaximum) objects of each kind. Exits with 1
-            if a node cannot use the bucket, if a rule expires objects, or if missing, damaged,
-            archived, unreadable or stray objects are left.
+            if a node cannot use the bucket, if a lifecycle rule deletes objects, or if missing,
+            damaged, archived, unreadable or stray objects are left.
             JSON: {address, cold_parts, objects, read, missing, damaged, archived, unreadable, stray,
             unknown, restored, lost, deleted} with counts, findings as a list of {kind, key}, and
             faults as a list of sentences.
             """)
 
+    /// The backup of `--from`.
     private let source: String?
     private let acceptsLoss: Bool
     private let readsAll: Bool

@@ -32,7 +32,7 @@ struct ErasuresApplyCommand: Command {
         isAccepted = arguments.has("--accept-loss")
         buckets = try BucketOptions(arguments)
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: the command needs the leaders of all groups")
+            throw .usage("--node cannot be used: the command needs the leaders of all groups")
         }
         let ids = arguments.options["--except"]
         for id in ids?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
@@ -52,6 +52,7 @@ struct ErasuresApplyCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let file = try readFile(for: endpoints.configuration)
+        // Ask the cluster what it has already deleted or erased.
         let done = try ErasureList(asking: endpoints)
         var counts: [ErasureResult.Outcome: Int] = [:]
         for erasure in file.erasures where !spares(erasure) {
@@ -67,6 +68,7 @@ struct ErasuresApplyCommand: Command {
         // Purge even if nothing is new, because an earlier call may have stopped before its purge.
         if isAccepted { _ = try Self.ask(AdminRoutes.purge(), endpoints, "the purge") }
         summarize(file, counts, options, &console)
+        // `pending` counts the erasures that a run without `--accept-loss` has only shown.
         guard counts[.pending] == nil else {
             throw .bad("nothing was erased: add --accept-loss if these are the right ones")
         }
@@ -85,8 +87,8 @@ struct ErasuresApplyCommand: Command {
                 "\(path) is of the cluster \"\(Table.printable(file.cluster))\", and the"
                     + " configuration has cluster: \"\(cluster)\"")
         }
-        // Refuse an id that the list lacks. It is probably mistyped, and the intended account or
-        // chat would be erased.
+        // Refuse an id in `--except` that the file lacks. It is probably mistyped, and the account
+        // or chat that was to be spared would be erased.
         var (users, chats) = (sparedUsers, sparedChats)
         for erasure in file.erasures {
             switch erasure {
@@ -139,6 +141,7 @@ struct ErasuresApplyCommand: Command {
 }
 
 extension Erasure {
+    /// The erasure in words, such as "delete chat c4".
     fileprivate var subject: String {
         switch self {
         case .deletedChat(let chat): "delete chat \(chat)"

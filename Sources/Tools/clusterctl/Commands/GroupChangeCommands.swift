@@ -14,6 +14,7 @@ protocol GroupChangeCommand: Command {
 extension GroupChangeCommand {
     var allowsFewerReplicas: Bool { false }
 
+    /// Makes the command's description. `node` is the help for its operand NODE.
     static func describe(
         _ summary: String, node: String, options: [CommandDescription.Option] = [],
         _ details: String
@@ -151,7 +152,7 @@ struct GroupRemoveCommand: GroupChangeCommand {
 
 extension CommandDescription.Option {
     fileprivate static let fewerReplicas = CommandDescription.Option(
-        "--fewer-replicas", help: "also if half of the cluster's replicas or fewer would remain")
+        "--fewer-replicas", help: "even if at most half of the intended voters would remain")
 }
 
 extension GroupChanged {

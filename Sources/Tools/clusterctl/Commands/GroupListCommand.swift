@@ -6,7 +6,7 @@ import Configuration
 struct GroupListCommand: Command {
     static let description = CommandDescription(
         path: ["group", "list"],
-        summary: "Adds to \"groups\" a line for each replica, with its match index.",
+        summary: "Like \"groups\", with a line and match index for each replica.",
         options: GroupsCommand.description.options, isWatchable: true,
         columns: columns + GroupsCommand.digestColumns,
         details: """
@@ -66,6 +66,7 @@ struct GroupListCommand: Command {
         var table = Table(columns: columns)
         for group in groups {
             for member in group.members {
+                // Only a leader of release 0.7 or earlier reports a lease for reads.
                 let leads =
                     group.leader == member.node
                     ? (group.holdsLease ? "with lease" : "yes")

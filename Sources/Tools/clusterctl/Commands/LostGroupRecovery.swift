@@ -4,11 +4,13 @@ import Base
 import Configuration
 import Placement
 
-/// `clusterctl group recover` with `--backup` or `--empty`.
+/// `clusterctl group recover` with `--backup` or `--empty`: brings back a replica group that has
+/// lost all its replicas.
 struct LostGroupRecovery {
     private let group: ReplicaGroupID
     /// The backup's location; nil if the group begins empty.
     private let path: String?
+    /// The node of `--on`, which gets the first replica; nil if this command chooses it.
     private let chosen: NodeID?
     private let acceptsLoss: Bool
     private let skipsDamaged: Bool
@@ -52,6 +54,8 @@ struct LostGroupRecovery {
         var plan = Plan(
             group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
         if let path { plan.source = try source(in: path, for: row, endpoints, &console) }
+        // Keep the plan alive, because releasing its backup deletes the files downloaded from a
+        // bucket.
         defer { withExtendedLifetime(plan) {} }
         if !options.printsJSON { console.write(plan.loss) }
         if acceptsLoss {
@@ -82,6 +86,7 @@ struct LostGroupRecovery {
         guard let row = roster.groups.first(where: { $0.group == group }) else {
             throw .bad("there is no group \(group)")
         }
+        // A node may also have the group's data in a replica from before or after a split.
         let relatives = row.successors + [row.parent].compactMap(\.self)
         let replicas = responses.answered.flatMap(\.value)
         guard let holder = LostGroup.holder(of: group, or: relatives, among: replicas) else {
@@ -111,6 +116,8 @@ struct LostGroupRecovery {
         let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration), &console)
         let (folder, manifest) = (backup.files, backup.manifest)
         try folder.access { try manifest.expect(cluster: endpoints.configuration.cluster) }
+        // Another cluster may have the same name. So ask the nodes whether their groups have had
+        // the backup's timelines.
         let timelines = BackupTimelines(manifest.groups.map(\.timeline))
         let origins = NodeResponses(try endpoints.askAll(AdminRoutes.backupOrigin(timelines))) {
             answer throws(AdminCallFailure) in try answer.shape(BackupOrigin.self)
@@ -140,6 +147,7 @@ private struct Plan {
     /// The nodes that did not answer.
     let silent: [NodeID]
     var source: GroupUpload.Source?
+    /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
     private var isMembership: Bool { GroupNumbers.storesAccounts(group.group) }
@@ -161,11 +169,11 @@ private struct Plan {
         return what + "\nno answer from \(nodes): a replica of \(id) there will be removed\n"
     }
 
-    /// What the recovery leaves to the operator.
+    /// The work that the recovery leaves to the operator. The JSON output calls it `unprotected`.
     private var unprotected: [String] {
         let erasures =
             "what was erased since the backup is back: afterwards run"
-            + " \"clusterctl erasures apply\" with your last list"
+            + " \"clusterctl erasures apply\" with your newest list of erasures"
         let tokens =
             "tokens and server keys that were revoked since the backup are valid again: afterwards"
             + " run \"clusterctl token void\", and check \"clusterctl key list\""

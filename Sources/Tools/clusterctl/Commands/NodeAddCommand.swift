@@ -17,11 +17,12 @@ struct NodeAddCommand: Command {
             .init("--directory", "DIR", help: "where their files go (default: here)"),
         ],
         details: """
-            Save the output as the node's file, beside a copy of the secrets. It is the file of
-            this command with the new node and its seeds. Until the node starts, it counts as silent;
+            Save the output as the node's file, beside a copy of the secrets. It is this command's
+            configuration file, with the new node and the addresses at which it finds the cluster
+            (seeds). Until the node starts, it counts as silent;
             "clusterctl node remove" takes it back.
-            If a node that is not gone has this host and peer port, nothing changes and the file is
-            that node's. Any node can tell that, also without a quorum.
+            If a node of the cluster already has this host and peer port, nothing changes, and the
+            output is that node's file. This works even without a quorum.
             JSON: {node, state, outcome, file}.
             With --nodes-per-machine, the nodes get consecutive ports, and the command writes their
             files, such as n7.json5. It replaces no file, and writes none for a node that has
@@ -48,11 +49,13 @@ struct NodeAddCommand: Command {
         }
     }
 
+    /// The wildcard addresses, which stand for all interfaces of a machine.
     private static let allAddresses = ["0.0.0.0", "::"]
 
     private let host: String
     private let zone: String?
     private let ports: [UInt16]?
+    /// The value of `--nodes-per-machine`. Without it, one node is added and its file is printed.
     private let nodesCount: Int?
     private let folder: String
 
@@ -99,14 +102,16 @@ struct NodeAddCommand: Command {
             let newcomer = try register(node, like: file, at: endpoints)
             newcomers.append(newcomer)
             console.writeError(try deliver(newcomer, endpoints))
-            for note in notes(on: newcomer.node, endpoints, hasFile: options.hasFile) {
-                console.writeError(note)
+            for hint in hints(on: newcomer.node, endpoints, hasFile: options.hasFile) {
+                console.writeError(hint)
             }
         }
         console.write(options.printsJSON ? json(of: newcomers) : text(of: newcomers))
         return .good
     }
 
+    /// Adds the node to the cluster's node list, which gives it its id, and makes its configuration
+    /// file.
     private func register(
         _ wanted: NodeConfiguration, like file: JoiningFile, at endpoints: AdminEndpoints
     ) throws(ControlFailure) -> Newcomer {
@@ -198,21 +203,21 @@ struct NodeAddCommand: Command {
         return node
     }
 
-    private func notes(
+    private func hints(
         on node: NodeConfiguration, _ endpoints: AdminEndpoints, hasFile: Bool
     ) -> [String] {
-        var notes: [String] = []
+        var hints: [String] = []
         if !hasFile {
-            notes.append(
+            hints.append(
                 "put these keys into a copy of a running node's file, in place of its nodes and shards"
             )
         } else if node.publicURL == nil, endpoints.configuration.nodes[0].isBehindProxy {
-            notes.append("other nodes have a clientURL of their own: add one for \(node.id)")
+            hints.append("other nodes have a clientURL of their own: add one for \(node.id)")
         }
         if node.zone.isEmpty, endpoints.places.contains(where: { !$0.zone.isEmpty }) {
-            notes.append("other nodes have a zone, and \(node.id) has none: see --zone")
+            hints.append("other nodes have a zone, and \(node.id) has none: see --zone")
         }
-        return notes
+        return hints
     }
 }
 

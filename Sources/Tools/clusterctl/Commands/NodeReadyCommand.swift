@@ -7,16 +7,18 @@ struct NodeReadyCommand: Command {
     static let description = CommandDescription(
         path: ["node", "ready"], summary: "Says whether one node serves clients, as /readyz does.",
         options: [
-            .init("--whole", help: "the node must also have had all its replicas whole")
+            .init("--whole", help: "all its replicas must also have caught up since its start")
         ],
         details: """
             For the health check of a container: unlike "clusterctl status", it does not fail because
-            another node is away. Name the node with --node, unless the configuration has only one.
+            another node is down. Name the node with --node, unless the configuration has only one.
             With one --address and no --node, it asks that address and needs no token.
             Exits with 0 if it is ready, with 1 if it is not, and with 3 if it does not answer.
             JSON: {node, ready, status}; node is null if the address does not tell it.
             """)
 
+    /// With `--whole`, the node counts as ready only if, at some time since its start, all its
+    /// replicas were voters that had caught up and had all their history.
     private let query: ReadinessQuery
 
     init(_ arguments: CommandArguments) {
@@ -42,7 +44,8 @@ struct NodeReadyCommand: Command {
     /// asked by address, because that release does not send it.
     private func ask(_ options: GlobalOptions) throws(ControlFailure) -> (NodeAnswer, NodeID?) {
         let (access, call) = (try ClusterAccess(options), AdminRoutes.readiness(query))
-        // The probe is open to anybody, so one address needs neither the token nor the node list.
+        // Anybody may ask whether a node is ready, so a single `--address` needs neither the admin
+        // token nor the node list.
         if options.node == nil, let named = access.addresses?.endpoints, named.count == 1 {
             var node = access.configuration.nodes[0]
             (node.host, node.adminHost) = (named[0].host, named[0].host)
@@ -69,6 +72,7 @@ struct NodeReadyCommand: Command {
         } catch {
             throw error.asControlFailure("\(name): ")
         }
+        // A node of an earlier version ignores the query, and so does not set `isWhole`.
         if query.wantsWholeReplicas, readiness.status == .ready, !readiness.isWhole {
             throw .bad("\(name) runs an earlier version, which does not know --whole")
         }

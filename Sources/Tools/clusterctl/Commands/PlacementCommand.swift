@@ -5,7 +5,7 @@ import Base
 struct PlacementCommand: Command {
     static let description = CommandDescription(
         path: ["placement"],
-        summary: "Adds to \"groups\" the voters and leader that each should have.",
+        summary: "Like \"groups\", with the assigned voters and leader of each.",
         isWatchable: true,
         columns: columns,
         details: """
@@ -49,6 +49,7 @@ struct PlacementCommand: Command {
     }
 
     private static func head(_ placement: PlacementStatus) -> String {
+        // Only message groups have a shard number.
         let counts = placement.groups.filter { $0.shard != nil }.map(\.partitions)
         let (least, most) = (counts.min() ?? 0, counts.max() ?? 0)
         let each = least == most ? "\(least)" : "\(least) to \(most)"

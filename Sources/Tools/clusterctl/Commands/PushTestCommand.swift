@@ -8,7 +8,7 @@ struct PushTestCommand: AccountCommand {
         operands: [UserOperand.operand], options: [UserOperand.option],
         columns: columns,
         details: """
-            One node sends it, once, to each device with a push token, also if the user is present.
+            One node sends it, once, to each device with a push token, even if the user is online.
             With --node you try that node's keys and network. Waits up to 50 seconds. Outcomes:
               delivered  the push service has accepted it
               dead       the token will never work again
@@ -28,7 +28,8 @@ struct PushTestCommand: AccountCommand {
         .init("REASON", means: "why it was not delivered"),
     ]
 
-    /// The node gives each of its two look-ups 10 s, and the services about 25 s.
+    /// The node first makes two queries of up to 10 s each, and then gives the push services about
+    /// 25 s.
     private static let timeout = Duration.seconds(50)
 
     let operand: UserOperand

@@ -20,11 +20,12 @@ struct RestoreCommand: Command {
         details: """
             The configuration may have other nodes than the backup's cluster, but needs the same
             "cluster". The groups are those of the backup, whatever "shards" says. All data
-            directories must be empty. Start the nodes when each has its directory, from any call
-            with this backup and configuration. No node is asked.
+            directories must be empty. Start the nodes when each has its directory. These may come
+            from separate calls with the same backup and configuration. No node is contacted.
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
-            "clusterctl backups" shows. If its series have different histories, name one.
+            "clusterctl backups" shows. If the bucket's series (folders of backups) have different
+            histories, give such an address.
             Attachments that the cluster had in a bucket go onto the disks, or with --files into a
             prefix that the new cluster then owns. That needs the AWS_ variables of "backup".
             JSON: {cluster, time, shards, membership_groups, runs, bytes, lost, directories}; with
@@ -37,9 +38,11 @@ struct RestoreCommand: Command {
 
     private let path: String
     private let into: String?
+    /// The address of `--files`: the bucket in which the new cluster keeps old attachments.
     private let files: BucketAddress?
     private let onlyChecks: Bool
     private let acceptsLoss: Bool
+    /// Whether `--config` was given.
     private let namesConfiguration: Bool
     private let buckets: BucketOptions
 
@@ -66,7 +69,7 @@ struct RestoreCommand: Command {
             throw .usage("--check writes nothing: omit --into")
         }
         guard !arguments.has("--node") else {
-            throw .usage("--node does not fit: one call makes the directories of all nodes")
+            throw .usage("--node cannot be used: one call makes the directories of all nodes")
         }
     }
 
@@ -85,12 +88,14 @@ struct RestoreCommand: Command {
         try expectEmpty(folders, source)
         if !onlyChecks { try expectAccepted(backup.manifest.losses, &console) }
         let (cut, manifest) = try read(backup, for: configuration, &console)
+        // The losses now include the files that `read` has found damaged.
         try expectAccepted(manifest.losses, &console)
         var summary = BackupSummary(manifest: manifest, differences: GroupDifferences(cut))
         if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
             defer { withExtendedLifetime(locks) {} }
             for folder in folders.values { locks.append(try FolderLock.take(folder)) }
+            // Another process may have written into a folder before it was locked.
             try expectEmpty(folders, source)
             do throws(ControlFailure) {
                 try source.access {
@@ -122,11 +127,12 @@ struct RestoreCommand: Command {
         throw .bad("add --accept-loss to go on with the rest of the backup")
     }
 
-    /// Checks every byte of the backup, and fills the prefix of `--files`. Afterwards the backup's
-    /// folder has the files for the nodes' disks. The attachment parts for the new bucket only pass
-    /// through memory, since they may be too large for any disk.
+    /// Checks every byte of the backup, and copies its cold attachment parts to the bucket of
+    /// `--files`, if given. Those parts only pass through memory, since together they may be too
+    /// large for any disk. Afterwards the backup's folder has the files for the nodes' disks.
     ///
-    /// - Returns: a manifest that counts the damaged files as lost.
+    /// - Returns: the decoded states of the replica groups (the cut), and a manifest that counts
+    ///   the damaged files as lost.
     private func read(
         _ backup: StoredBackup, for configuration: ClusterConfiguration?,
         _ console: inout some Console
@@ -143,6 +149,7 @@ struct RestoreCommand: Command {
             target = (prefix, bucket)
         }
         let lost = Set(manifest.groups.flatMap(\.lostParts))
+        // These parts only pass through memory, and go onto no node's disk.
         let passing = files != nil || onlyChecks ? cut.coldParts.filter { !lost.contains($0) } : []
         let local = Set(manifest.parts).subtracting(passing).sorted()
         var damaged = try backup.check(manifest.runs, local, &console)
@@ -197,6 +204,8 @@ struct RestoreCommand: Command {
         }
     }
 
+    /// Writes the nodes' data directories.
+    ///
     /// A node refuses to start with snapshots and no log. So snapshots come first and logs last,
     /// and an interrupted restore leaves no node that would serve only some of the backup.
     private func write(

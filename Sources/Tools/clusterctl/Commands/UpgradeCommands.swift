@@ -60,7 +60,7 @@ struct UpgradeFinishCommand: Command {
             does not support the format; the answer names it. Does nothing if the newest format is in
             force. A node that was left out stays in the cluster until "clusterctl node remove", and
             can return only with the new program. Data from before the previous release first reaches
-            that release's format, and a second call goes on. JSON: as of "clusterctl upgrade".
+            that release's format, and a second call goes on. JSON: as for "clusterctl upgrade".
             """)
 
     private let order: UpgradeOrder
@@ -93,8 +93,10 @@ struct UpgradeFinishCommand: Command {
 }
 
 extension UpgradeStatus: TableResponse {
+    /// Of the nodes' answers, the one with the highest format is the newest.
     var version: UInt64 { UInt64(format.rawValue) }
-    /// A format that cannot be decoded leaves the last one in force.
+    /// Always empty. If a node cannot decode the znode with the format, it keeps the previous
+    /// format.
     var undecodable: [String] { [] }
 
     fileprivate var head: String { "The cluster writes format \(format.digits).\n" }

@@ -24,7 +24,10 @@ struct ErasureList {
     private var deletedAccounts: Set<UserID> = []
     /// Each erased user, with the number of message groups that have carried the erasure out.
     private var erasedUsers: [UserID: Int] = [:]
+    /// The deleted chats.
     private var chats: Set<ChatID> = []
+    /// The deleted messages of each chat, each with a time by which it was written. After a
+    /// restore, a newer message can have the same `seq`, and that time tells the two apart.
     private var messages: [ChatID: [SequenceNumber: WallTime]] = [:]
 
     init(in backup: StoredBackup) throws(ControlFailure) {
@@ -73,7 +76,7 @@ struct ErasureList {
                     let query = ErasureQuery(subject, of: group, from: position)
                     guard let page = try Self.ask(query, endpoints) else { return false }
                     guard page.next ?? .max > position else {
-                        throw .bad("the pages of \(group) do not move on from \(position)")
+                        throw .bad("the erasures of \(group) do not advance past \(position)")
                     }
                     add(page.erasures)
                     next = page.next
@@ -93,6 +96,7 @@ struct ErasureList {
         guard let groups = try ask(groupsQuery, endpoints)?.groups,
             groups.contains(where: GroupNumbers.storesMessages)
         else { throw .bad("the nodes name no message groups") }
+        // The answer names membership groups only if `g1` was split.
         let isSplit = groups.contains(where: GroupNumbers.storesAccounts)
         return isSplit ? groups : [GroupNumbers.membership] + groups
     }
@@ -117,6 +121,7 @@ struct ErasureList {
             }
             let isFirst = query == groupsQuery
             if !isFirst, try !allGroups(endpoints).contains(query.group) { return nil }
+            // A node of an earlier release does not know this query, so retrying would not help.
             let isEarlier = isFirst && worst.isNotFound
             guard !isEarlier, SystemClock.instant() < deadline else {
                 let hint = worst.isNotFound ? " (earlier versions need a backup and --from)" : ""

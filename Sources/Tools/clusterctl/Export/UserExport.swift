@@ -2,10 +2,11 @@ import AdminWire
 import Base
 import SystemIO
 
-/// Prints the `ExportedFields` of the client protocol's objects, one page at a time.
+/// Prints a user's data as JSON lines, for `clusterctl user export`. It reads the client API as
+/// that user, one page at a time, and keeps only the fields that `ExportedFields` lists.
 struct UserExport {
-    /// The account's log-ins and identities, as the operator sees them. The user's own list leaves
-    /// out the ids of apps and imports.
+    /// The account's log-ins and outside identities, as the operator sees them. The client API
+    /// would hide the ids that an app's server or an import has given the account.
     typealias Access = (logIns: LogInStatusList, identities: IdentityList)
 
     private let folder: Folder?
@@ -14,6 +15,7 @@ struct UserExport {
     /// The chats whose lines have been printed.
     private var chats: Set<ChatID> = []
     private var entriesCount = 0
+    /// False once a page of the chat list was incomplete.
     private var hasAllChats = true
     /// Whether something could not be read. Standard error names it.
     private(set) var hasLosses = false
@@ -77,7 +79,7 @@ struct UserExport {
             }
             guard page["done"]?.bool != true else { return }
             guard let next = page["cursor"]?.string.map(PercentText.encode), next != cursor else {
-                throw .bad("the pages of the uploads do not move on")
+                throw .bad("the cursor of the uploads does not advance")
             }
             cursor = next
         }
@@ -85,9 +87,9 @@ struct UserExport {
 
     // MARK: Chats and entries
 
-    /// Prints the user's chats. A chat list leaves out the chats of a group that does not answer,
-    /// and those that move to its top while it is read. So a second list is read from its cursor,
-    /// to get the chats that have moved.
+    /// Prints the user's chats. The pages of a chat list leave out the chats of a group that does
+    /// not answer, and those that move to its top while it is read. So after the last page, a
+    /// second pass from that page's cursor gets the chats that have moved.
     private mutating func writeChats(to console: inout some Console) throws(ControlFailure) {
         var (cursor, listsCount) = ("", 0)
         while listsCount < 2 {
@@ -95,6 +97,7 @@ struct UserExport {
             if case .bytes(let body) = try calls.view("/v1/chats?limit=100" + cursor) {
                 page = try ExportCalls.parse(body, from: "the list of chats")
             }
+            // A page has no `unread_total` if a message group has not answered.
             if page["unread_total"] == nil, hasAllChats {
                 hasAllChats = false
                 recordLoss(
@@ -126,7 +129,7 @@ struct UserExport {
                 continue
             }
             guard page.next == nil || page.next != cursor else {
-                throw .bad("the pages of the entries do not move on")
+                throw .bad("the cursor of the entries does not advance")
             }
             for text in page.entries {
                 try write(entry: try ExportCalls.parse(Bytes(text), from: "an entry"), to: &console)

@@ -3,12 +3,20 @@ import ChatExports
 import ChatWire
 import HTTPWire
 
-/// Sends those entries of a chat that the cluster lacks, in batches.
+/// Imports those entries of an exported chat that the cluster lacks, in batches.
+///
+/// An entry's `source` is its id in the export, and its key is a hash of that id. `chat.seqs` has
+/// the `seq` of each stored entry by its key. That `seq` is negated once this import has met the
+/// entry, so the positive ones are the stored entries that the export has not shown yet.
+///
+/// A dry run has no `upload.target`, and only predicts what the cluster would do. `upload.tally`
+/// collects the counts and remarks (notes) for the report.
 struct EntryUpload {
     /// What is remembered of an entry while its call is under way.
     private struct Sent {
         let key: UInt64
         let time: Int64
+        /// Whether the entry refers to a message that the chat does not have.
         let hasLostReply: Bool
     }
 
@@ -16,10 +24,13 @@ struct EntryUpload {
     /// How often one batch is retried because users have written to the chat meanwhile.
     private static let overtakingsMaximum = 100
 
+    /// The chat as the cluster has it.
     private(set) var chat: StoredChat
+    /// The messages that had to take a later time than they have in the export.
     private(set) var moved = ChatReport.MovedTimes()
     /// Whether the export is older than an earlier import: it has nothing new, and ends earlier.
     private(set) var isOutdated = false
+    /// The import of this chat. Its `chat` is the chat as the export has it.
     private let source: ChatUpload
     /// Predicts the refusals of reactions and pins in a dry run. In a real run the cluster decides.
     private var amendments = AmendmentPlan()
@@ -49,6 +60,8 @@ struct EntryUpload {
             } else if chat.seqs[key] != nil || batchKeys.contains(key) {
                 upload.tally.leaveOut(entry, Tally.repeated)
             } else if !storedThreads.place(&entry, in: &chat) {
+                // The entry is only a thread's name, which stands in for a first message that the
+                // export lacks. But the chat has that message.
                 upload.tally.leaveOut(entry, "they name threads whose first message is stored")
             } else {
                 let note = threads.place(&entry) { chat.seqs[$0] != nil || batchKeys.contains($0) }
@@ -69,8 +82,9 @@ struct EntryUpload {
             && missing.contains { $0.kind == .message && $0.time > lastTime }
     }
 
-    /// Re-keys the stored messages under the ids that they have in this export. All old keys are
-    /// removed first, because one message's new id may be another's old id.
+    /// A message can have another id in this export than in the one that was imported earlier. This
+    /// gives the stored messages their new keys. All old keys are removed first, because one
+    /// message's new key may be another's old key.
     private mutating func adoptChangedIDs() {
         let (storedKeys, seqs) = (source.destination.storedKeys, chat.seqs)
         for storedKey in storedKeys.values { chat.seqs[storedKey] = nil }
@@ -93,8 +107,9 @@ struct EntryUpload {
         upload.tally.note("messages have another text in this export, and stay as they are")
     }
 
-    /// Puts a bot's name before its message if its account has another name. A bridge's account
-    /// keeps the name from an earlier export, which may be somebody else's.
+    /// Puts a bot's name before its message if its account has another name. A bot that relays
+    /// another chat service posts under many names, and its account keeps the name from an earlier
+    /// export, which may be somebody else's.
     private func sign(_ entry: inout OldEntry, key: UInt64) {
         guard let name = upload.otherNames[entry.from],
             upload.history.unsignedBotMessages.contains(key)
@@ -104,6 +119,7 @@ struct EntryUpload {
     }
 
     private mutating func add(_ entry: OldEntry, key: UInt64) throws(ControlFailure) {
+        // The 100 bytes are an allowance for the entry's other fields in JSON.
         let bytes = 100 + entry.source.utf8.count + entry.text.utf8.count + (entry.data?.count ?? 0)
         if batch.count == ImportRequest.entriesMaximum
             || batchBytes + bytes > Self.batchBytesMaximum
@@ -117,6 +133,7 @@ struct EntryUpload {
         batchFilesCount += entry.attachments.count
     }
 
+    /// Sends the batch, or in a dry run predicts its result.
     private mutating func flush() throws(ControlFailure) {
         if let target = upload.target {
             try flush(to: target)
@@ -148,6 +165,8 @@ struct EntryUpload {
         count(entry, storedAs: sent)
     }
 
+    /// Sends the batch until it is empty. The field that the cluster names in an error decides
+    /// whether the first entry is retried, is left out, or stops the import.
     private mutating func flush(to target: ImportCluster) throws(ControlFailure) {
         var overtakings = 0
         while !batch.isEmpty {
@@ -166,6 +185,7 @@ struct EntryUpload {
             } else if error["field"] == "thread", let thread = entry.thread {
                 if closedThreads.insert(thread).inserted { continue }
             } else if entry.kind != .message {
+                // An error about `on` means that the reaction or pin would change nothing.
                 let isSame = error["field"] == "on"
                 upload.tally.leaveOut(batch.removeFirst(), isSame ? "they change nothing" : reason)
                 continue
@@ -180,7 +200,7 @@ struct EntryUpload {
         let (body, sent) = request()
         let answer = try target.attempt(.post, "\(chat.path)/import", body)
         if let refusal = answer.refusal, let first = batch.first {
-            throw ControlFailure.bad(refusal).prefixed("\(first.origin) or below")
+            throw ControlFailure.bad(refusal).prefixed("\(first.origin) or later")
         }
         var results = (answer.body["entries"]?.array ?? [])[...]
         for one in sent {
@@ -209,8 +229,9 @@ struct EntryUpload {
         if let note = upload.limits.retentionNote(at: sent.time) { upload.tally.note(note) }
     }
 
-    /// Encodes the batch. Imported entries get consecutive positions, so an entry can refer to an
-    /// earlier entry of the same call.
+    /// Encodes the batch. Imported entries get consecutive numbers, so an entry can refer to an
+    /// earlier entry of the same call. The call also lists the authors who are not members now
+    /// (`former`), and takes no further entries once that list is full.
     private func request() -> (Bytes, [Sent]) {
         var json = JSONWriter(reserving: batchBytes)
         var (sent, former) = ([Sent](), Set<String>())

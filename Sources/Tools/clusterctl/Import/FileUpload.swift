@@ -2,12 +2,15 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Uploads the files of a message in the name of its author, so that the author can delete them
-/// later.
+/// Uploads the files of an imported message in the name of its author, so that the author can
+/// delete them later.
 struct FileUpload {
+    /// The running import. Its `target` is the cluster, or nil in a dry run. Its `tally` has the
+    /// counts for the report.
     let upload: HistoryUpload
 
-    /// Gives the message the ids and descriptions of its files, or the names of those left out.
+    /// Uploads the message's files, and adds their ids and descriptions to it. The name of a file
+    /// that is left out is appended to the message's text.
     func attachFiles(of entry: inout OldEntry, as user: String?) throws(ControlFailure) {
         var descriptions: [JSONValue] = []
         for file in entry.files {
@@ -57,6 +60,8 @@ struct FileUpload {
     private func send(_ file: OldFile, to id: String, in target: ImportCluster, as user: String?)
         throws(ControlFailure)
     {
+        // `start` is the offset of the current piece, and `stored` is how many bytes the cluster
+        // has.
         var (content, start, stored) = (FileContent?.none, 0, 0)
         func nextPiece() throws(ControlFailure) -> Bytes? {
             do throws(ExportFailure) {

@@ -2,13 +2,19 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Gives a group chat the title, the settings, the members and the roles that the export shows.
-/// What people have changed in Rookery stays, and the report counts it.
+/// The last step of importing a group chat: gives it the title, the settings, the members and the
+/// roles that the other messenger's export shows. What people have changed in Rookery stays, and
+/// the report counts it in a remark (`tally.note`).
+///
+/// `chat` is the chat in the export, whose first member is its owner. `stored` is the chat in
+/// Rookery.
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
-    /// The changes in the stored chat that the import must not undo.
+    /// The changes in the stored chat that the import must not undo: those that people have made in
+    /// Rookery, and for an outdated export also those of earlier imports.
     private let kept: StoredChat.Changes
+    /// Whether the export is older than one that was imported before.
     private let isOutdated: Bool
 
     init(_ source: ChatUpload, after entries: EntryUpload) {
@@ -19,7 +25,7 @@ struct GroupUpdate {
     private var chat: OldChat { source.chat }
     private var upload: HistoryUpload { source.upload }
     /// Whether the export lists all members. If not, somebody whom it does not name may still be a
-    /// member or an admin.
+    /// member or an admin. An export in JSON lines (`lines`) need not be complete.
     private var listsEverybody: Bool {
         !chat.countsAuthorsAsMembers && upload.history.service != .lines && !isOutdated
     }
@@ -34,7 +40,8 @@ struct GroupUpdate {
     private mutating func addMembers() throws(ControlFailure) {
         for user in source.users(chat.members) where stored.roles[user] == nil {
             if kept.members.contains(user) {
-                upload.tally.note("people are in a chat there, but have left it here and stay out")
+                upload.tally.note(
+                    "people are members in the export, but have left in Rookery and stay out")
             } else if let owner = stored.owner, try upload.blockedUsers(of: [user]).contains(owner)
             {
                 upload.tally.note(
@@ -57,6 +64,8 @@ struct GroupUpdate {
                 body.set(key, to: .text(text))
             }
         }
+        // An archived chat becomes a chat in which only admins can post, and which each member has
+        // archived.
         if chat.isArchived != (stored.settings["post"] == "admins"),
             chat.isArchived || listsEverybody, !kept.settings.contains("post")
         {
@@ -82,7 +91,8 @@ struct GroupUpdate {
                 former.contains(person.external) || listsEverybody && staying.contains(user)
             else { continue }
             guard staying.remove(user) != nil else {
-                upload.tally.note("people have left a chat there, but were added here and stay")
+                upload.tally.note(
+                    "people have left a chat in the export, but were added in Rookery and stay")
                 continue
             }
             if user == stored.owner, let heir = members.first(where: { stored.roles[$0] != nil }) {
@@ -106,8 +116,8 @@ struct GroupUpdate {
                 try give("member", to: user)
             }
         }
-        // Keep the owner. An export that begins later has another first writer, who must not take
-        // the chat over.
+        // Keep the owner. An export's owner may be merely the first person who wrote in it. An
+        // export that begins later then suggests somebody else, who must not take the chat over.
         if !chat.isDirect, stored.owner != members.first {
             upload.tally.note("chats keep their owner, although the export suggests another")
         }
@@ -125,8 +135,8 @@ struct GroupUpdate {
     }
 
     /// Makes a call that adds an entry to the chat. With `time=0`, the entry gets the time of the
-    /// entry before it. Times only rise, so the present time would keep the messages of a later
-    /// export from having their own times.
+    /// entry before it, and not the present time. No entry can be older than the one before it, so
+    /// the present time would keep the messages of a later import from having their original times.
     private func change(
         _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
     ) throws(ControlFailure) -> Bool {

@@ -1,16 +1,17 @@
 import ChatExports
 
-/// Recognizes the people and channels that were renamed between two exports of Mattermost. Their
-/// ids are their names, so they would otherwise be imported twice. They are recognized by the times
-/// and texts of their posts.
+/// Recognizes the people and channels that were renamed between two exports of Mattermost. An
+/// export identifies them only by name, so they would otherwise be imported twice. They are
+/// recognized by the times and texts of their posts.
 struct MattermostRenames {
     /// Posts by their time.
     private typealias Posts = [Int64: [MessageMatch.Message]]
 
     private let history: OldHistory
     private let cluster: ImportCluster
-    /// The accounts of the export's people, by external id.
+    /// The accounts of the export's people, by external id, which is a person's id in the export.
     private var users: [String: String] = [:]
+    /// The existing accounts of renamed people, by their new external ids.
     private var renamed: [String: String] = [:]
     /// Stored chats by id, each with only its first page of entries.
     private var beginnings: [String: StoredChat] = [:]
@@ -19,7 +20,10 @@ struct MattermostRenames {
         (self.history, self.cluster) = (history, cluster)
     }
 
-    /// - Parameter destinations: one for each chat of the history.
+    /// Points each renamed channel to the chat that an earlier import has created, and records the
+    /// existing accounts and stored posts of renamed authors.
+    ///
+    /// - Parameter destinations: where each chat of the export (`history`) is imported to.
     mutating func apply(to destinations: inout [ChatDestination]) throws(ControlFailure) {
         let chats = history.chats.enumerated().filter { $0.element.isOf(.mattermost) }
         guard !chats.isEmpty else { return }
@@ -88,6 +92,8 @@ struct MattermostRenames {
         return nil
     }
 
+    /// Finds the renamed authors. If a post's author has no account yet, and a stored entry has the
+    /// post's time and text, the author gets that entry's account in `renamed`.
     private mutating func learnNames(from entries: [StoredChat.Entry], _ posts: Posts) {
         for entry in entries {
             guard let found = posts[entry.time], found.count == 1, let post = found.first,
@@ -97,7 +103,8 @@ struct MattermostRenames {
         }
     }
 
-    /// The stored key of each post of a renamed author, by the post's key in the export.
+    /// The stored key of each post of a renamed author, by the post's key in the export. A key is
+    /// the hash of a post's id.
     private func keys(of entries: [StoredChat.Entry], _ posts: Posts) -> [UInt64: UInt64] {
         var keys: [UInt64: UInt64] = [:]
         for entry in entries {

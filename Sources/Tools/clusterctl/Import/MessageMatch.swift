@@ -7,13 +7,15 @@ import ChatExports
 /// not match are paired by time, author and text. Each stored message is paired once at most.
 struct MessageMatch {
     struct Message {
+        /// The hash of the message's id.
         let key: UInt64
         var time: Int64
         /// Whether `time` was moved into the time zone of an earlier import.
         var isShifted = false
-        /// The author's external id.
+        /// The author's external id, which is the author's id in the export.
         let from: String
         let textHash: UInt64
+        /// Whether the message has a file, or a text that stands for a file.
         let isFile: Bool
 
         init(_ entry: OldEntry) {
@@ -35,8 +37,10 @@ struct MessageMatch {
     /// How many deleted messages may lie between two that are paired by their order.
     private static let gapMaximum = 16
 
-    /// The messages with the same time and text on both sides, and their authors.
+    /// How many messages the export and the stored chat both have, with the same time and text.
     private(set) var sharedCount = 0
+    /// The external ids of the authors of those messages. An author whom the earlier export named
+    /// differently counts only with at least `sharedMinimum` different texts.
     private(set) var sharedAuthors: Set<String> = []
     /// The accounts of authors whom an earlier export has named differently, by external id.
     private(set) var renamed: [String: String] = [:]
@@ -46,6 +50,7 @@ struct MessageMatch {
     private let periods: [ClosedRange<Int64>]
     /// For each of `messages`, the index of its partner in `stored`.
     private var pairs: [Int?]
+    /// For each of `stored`, whether it has a partner.
     private var isTaken: [Bool]
     /// The accounts of the export's people.
     private let known: Set<String>
@@ -79,13 +84,13 @@ struct MessageMatch {
         return keys
     }
 
-    /// The messages that the chat has in another time zone.
+    /// How many messages the stored chat has in another time zone.
     var shiftedCount: Int {
         let changed = storedKeys
         return messages.count { $0.isShifted && changed[$0.key] != nil }
     }
 
-    /// The stored messages that the export lacks, although it reaches back to them.
+    /// How many stored messages the export lacks, although it reaches back to their time.
     var missingCount: Int {
         zip(stored, isTaken).count { !$1 && $0.time >= messages.first?.time ?? 0 }
     }
@@ -100,13 +105,14 @@ struct MessageMatch {
         }
     }
 
-    /// Whether the export has messages that were erased here with their author's account.
+    /// Whether the export has messages whose texts the cluster has erased with their author's
+    /// account.
     var hasErased: Bool {
         zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
     }
 
-    /// The export and the stored chat are the two sides. A side agrees if most of its messages in
-    /// the period that both cover are on the other side too.
+    /// How many of the two sides agree, which are the export and the stored chat. A side agrees if,
+    /// in the period that both cover, it has fewer unpaired messages than `sharedCount`.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
         let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)
@@ -124,6 +130,8 @@ struct MessageMatch {
         }
     }
 
+    /// Pairs messages by time and text with the stored messages of authors whom the export does not
+    /// know. If all pairs of an author lead to one such account, the author was renamed.
     private mutating func pairRenamed() {
         let (known, end) = (known, stored.last?.time ?? 0)
         pair(
@@ -155,6 +163,7 @@ struct MessageMatch {
         }
     }
 
+    /// Pairs the messages whose texts differ: files, edited messages, and those of erased accounts.
     private mutating func pairChanged(users: [String: String]) {
         pair(
             exported: { $0.isFile ? Likeness(from: users[$0.from]) : nil },
@@ -172,7 +181,9 @@ struct MessageMatch {
         pair(
             exported: { _ in Likeness() },
             stored: { $0.textHash == nil && !known.contains($0.from) ? Likeness() : nil })
-        // In the last minute, and where a message had to take a later time, the order decides.
+        // Pair the rest by their order: a message takes the first fitting stored message after the
+        // partner of the one before it. That finds edits in the last minute, and messages to which
+        // the earlier import gave a later time because times in a chat must not decrease.
         for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
             guard let previous = pairs[number - 1] else { continue }
             // Skip equal lines that are paired already, because those of a burst may be paired in

@@ -1,11 +1,11 @@
-/// The microseconds that one operation takes on the first threads, which run the nodes' logic,
-/// summed over the cluster.
+/// The microseconds that one operation takes on the nodes' first threads, which run the event
+/// loops, summed over the cluster.
 struct OperationTimes {
     /// Opening and closing a session.
     var connect: Double
-    /// A chat list without changes.
+    /// A `sync` of a chat list in which nothing has changed.
     var sync: Double
     var message: Double
-    /// What a notification and its badge add to their message.
+    /// What a push notification, with the unread count for the app's badge, adds to its message.
     var notification: Double
 }

@@ -25,6 +25,7 @@ struct Workload {
         case nodes = "--nodes"
         case messageGroups = "--shards"
 
+        /// The option's default, its allowed values and its help.
         var rule: (usual: Double, range: ClosedRange<Double>, help: String) {
             switch self {
             case .users: (10_000, 1...1e10, "active users")
@@ -40,7 +41,7 @@ struct Workload {
             case .receiptsPercent: (100, 0...100, "percent of messages with typing and receipts")
             case .connectsPerUserAndDay: (20, 0...1e4, "connections that each user opens in a day")
             case .notifiedPercent: (33, 0...1e4, "push notifications for 100 messages")
-            case .tlsPercent: (100, 0...100, "percent of connections whose TLS the nodes do")
+            case .tlsPercent: (100, 0...100, "percent of connections with TLS to the nodes")
             case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
             case .replicas: (3, 1...7, "replicas of each group")
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
@@ -51,10 +52,11 @@ struct Workload {
                     0, 0...Double(Limits.nodesMaximum),
                     "nodes of the cluster; 0 for as many as it needs"
                 )
-            case .messageGroups: (0, 0...1_024, "message groups at first; 0 for two on each node")
+            case .messageGroups: (0, 0...1_024, "initial message groups; 0 for two per node")
             }
         }
 
+        /// Whether the value must be a whole number.
         var isWhole: Bool {
             [.users, .replicas, .machineCores, .nodes, .messageGroups].contains(self)
         }
@@ -65,7 +67,7 @@ struct Workload {
             $0.rawValue, "N", help: "\($0.rule.help) (default: \(Int($0.rule.usual)))")
     }
 
-    /// Whether old files move into a bucket.
+    /// Whether old attachments move into an S3 bucket.
     let hasBucket: Bool
     private var given: [Input: Double] = [:]
 
@@ -87,6 +89,7 @@ struct Workload {
 
     subscript(input: Input) -> Double { given[input] ?? input.rule.usual }
 
+    /// Reads a number that may end in k, M or B, for thousand, million or billion.
     private static func number(_ text: String) -> Double? {
         let exponent = ["k": "e3", "M": "e6", "B": "e9"][text.suffix(1)]
         return Double(exponent.map { text.dropLast() + $0 } ?? text)
