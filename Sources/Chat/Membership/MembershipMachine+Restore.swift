@@ -26,7 +26,7 @@ extension MembershipMachine {
         if let name = AccountName(state.name) {
             guard reserve(name) else { return false }
         } else {
-            // The only other valid name is the placeholder of a nameless account, such as `~17`.
+            // The only other valid name is the stand-in name of a nameless account, such as `~17`.
             guard state.name == AppState.name(of: user(at: users.count)) else { return false }
             // A deleted account without a name of its own may have been erased. `erasuresCount`
             // need not be exact, but must be above 0 if there was any erasure.

@@ -100,10 +100,10 @@ struct RaftLog: Sendable {
         runs.dropPrefix(through: index, last: lastIndex)
         let dropped = base.index.distance(to: index)
         // Overwrite the dropped entries that stay in `storage`, so that their payloads are freed.
-        let placeholder = LogEntry(index: .zero, term: .zero, kind: .noop, payload: Bytes())
+        let emptyEntry = LogEntry(index: .zero, term: .zero, kind: .noop, payload: Bytes())
         let end = head + dropped
         head = end - storage.removeChunks(before: end)
-        for offset in max(0, head - dropped)..<head { storage[offset] = placeholder }
+        for offset in max(0, head - dropped)..<head { storage[offset] = emptyEntry }
         base = SnapshotPosition(index: index, term: term)
         durableIndex = max(durableIndex, index)
     }

@@ -24,7 +24,7 @@ extension CoordinationServiceInstance {
             enqueue(decoded, bytes: frame.count, slot, into: &directives)
         } catch {
             // The frame cannot be decoded, so its operation is unknown. Its refusal waits in the
-            // queue like any request, with `ping` as a placeholder for the operation.
+            // queue like any request, with `ping` as a stand-in for the operation.
             guard let xid = error.xid else { return drop(slot, into: &directives) }
             append(
                 .refusal(error.error, closes: error.closes), xid: xid, for: .ping, bytes: 0, slot)

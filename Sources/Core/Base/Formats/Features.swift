@@ -99,7 +99,7 @@ extension Feature {
     /// An MLS commit that admits devices can have attachments. Before, it was refused.
     @inlinable public static var commitAttachments: Self { Self(since: .fourth) }
     /// An end-to-end encrypted chat records the sender of each MLS commit. Before, it recorded the
-    /// same placeholder for all senders.
+    /// same fixed value for all senders.
     @inlinable public static var commitSenders: Self { Self(since: .fourth) }
     /// A chat can be deleted, so its files are purged like deleted texts, and a pair of users can
     /// get a second direct chat. Before, chats stayed for ever.

@@ -21,7 +21,7 @@ struct ListThreads: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let given = request.query
-        // This `ShownChats` is a placeholder, until `next` has the user's chat list.
+        // This `ShownChats` is a stand-in until `next` has the user's chat list.
         query = ThreadQuery(
             ShownChats(CountedChats(user: request.user, except: [])),
             chat: try given.number("chat").map(ChatID.init(rawValue:)),

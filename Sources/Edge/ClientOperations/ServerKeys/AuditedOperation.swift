@@ -76,7 +76,7 @@ extension AuditedOperation {
         "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
     ]
 
-    /// The route, with the request's number in place of each `{id}`. Other placeholders, such as
+    /// The route, with the request's number in place of each `{id}`. Other parameters, such as
     /// `{key}`, are not filled in, because their values may be secrets.
     private static func path(of endpoint: Endpoint, _ request: OperationRequest) -> String {
         var ids = request.ids[...]

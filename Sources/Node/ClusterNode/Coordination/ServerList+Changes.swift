@@ -15,7 +15,7 @@ extension ServerList {
             guard let node = nodes[UInt32(member.node.rawValue)] else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
             // ZooKeeper's parser demands a host and two different ports. So a node without an
-            // address gets a placeholder. The second port is for elections, which have no port of
+            // address gets a stand-in. The second port is for elections, which have no port of
             // their own here, so it is 0.
             let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
             let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""

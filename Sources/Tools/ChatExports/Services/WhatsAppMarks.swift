@@ -23,7 +23,7 @@ public enum WhatsAppMarks {
     /// A text of another length is none of the phrases above, and is not compared.
     private static let phraseBytes = 16...48
 
-    /// Whether the text is a placeholder for a file that was left out of the export, or out of the
+    /// Whether the text stands in for a file that was left out of the export, or out of the
     /// export's conversion to Rookery's import format (JSON lines).
     public static func standsForFile(_ text: String) -> Bool {
         if WhatsAppFile(in: text) != nil { return true }

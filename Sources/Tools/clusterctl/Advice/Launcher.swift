@@ -43,7 +43,7 @@ public enum Launcher: Hashable, Sendable {
                 && !exists("/run/systemd/system")
             self = !isInContainer ? .systemd : host == "\(node)" ? .compose : .docker
         } else if let file = seen.file {
-            // If the file does not name the node, the command shows the placeholder "FILE".
+            // If the file does not name the node, the command shows the word "FILE".
             self = .byHand(file: seen.nodes.contains(node) ? file : "FILE")
         } else {
             return nil
@@ -58,7 +58,7 @@ public enum Launcher: Hashable, Sendable {
         let stem = "\(seen.stateDirectory)/\(node)"
         guard let file = seen.file, exists("\(stem).log") else { return nil }
         // A file that the script wrote for an added node is not the CONFIG with which the script
-        // starts the cluster. The command then shows the placeholder "CONFIG".
+        // starts the cluster. The command then shows the word "CONFIG".
         let isAddedFile = seen.nodes.contains { exists("\(seen.stateDirectory)/\($0).added") }
         let startsWithFile = !isAddedFile && (seen.nodes.contains(node) || exists("\(stem).added"))
         return .script(
