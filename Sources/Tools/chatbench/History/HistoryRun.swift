@@ -98,7 +98,7 @@ struct HistoryRun: ~Copyable {
         table.add(
             "accepted messages/s, last tenth against first",
             "\(Int(share * 100)) %: \(Int(rates[9])) against \(Int(rates[0]));"
-                + " \(load.tally.retriesCount) repeats",
+                + " \(load.tally.retriesCount) retries",
             .init("85 %", isMet: share >= 0.85))
     }
 

@@ -48,7 +48,7 @@ struct UserIdentitiesCommand: AccountCommand {
         operands: [UserOperand.operand], options: [UserOperand.option],
         columns: columns,
         details: """
-            LINKED is empty for the identity with which the account was created.
+            LINKED is "-" for the identity with which the account was created.
             JSON: {identities: [{id, external, issuer, linked}]}, with linked in milliseconds since
             1970. The last two may be left out.
             """)
