@@ -138,7 +138,7 @@ class Monitoring(unittest.TestCase):
 
     @unittest.skipUnless(shutil.which("promtool"), "needs promtool of the package prometheus")
     def test_a_critical_alert_fires_when_a_warning_has_become_critical(self):
-        self.assertIn("critical_problems", self.cluster.metrics())
+        self.assertIn('critical_problems{code="bucket_failing"}', self.cluster.metrics())
         series = {
             'rookery_critical_problems{job="lost",code="bucket_failing"}': "0x18 1 1",
             'rookery_critical_problems{job="warned",code="bucket_failing"}': "0x20",
