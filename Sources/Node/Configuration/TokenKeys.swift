@@ -44,7 +44,8 @@ struct TokenKeys {
         if pairs.isMissing {
             let lead = try other.ageSeconds() - file(Secrets.tokensFile).ageSeconds()
             if lead <= Self.copySeconds { return key }
-            cause = "tokens is \(lead) s newer (if its key is unchanged, touch \(other.path))"
+            cause =
+                "the file tokens is \(lead) s newer (if its key is unchanged, touch \(other.path))"
         } else {
             if try pairs.trimmedLines().contains(pair(with: key)) { return key }
             cause = "its rotation has ended, or tokens was replaced since"
