@@ -124,8 +124,8 @@ public struct RosterNode: AdminShape {
 public struct RosterGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
-    /// Its current voters, as its leader last wrote them into the tables. Empty until it has had a
-    /// leader.
+    /// The group's current voters, as its leader last wrote them into the tables. Empty until the
+    /// group has had a leader.
     public var voters: [NodeID] = []
     /// The voters that the controller has assigned to it.
     public var assigned: [NodeID] = []

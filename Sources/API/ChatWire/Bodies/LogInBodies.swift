@@ -56,7 +56,7 @@ public struct LogInsAnswer: Hashable, Sendable {
     public var hasEmailConfirmation = false
     /// Whether the stricter rules for passwords and log-ins apply: the setting `accounts.strict`.
     public var isStrict = false
-    /// Whom users can find and write to. It is the setting `accounts.reach`: `everybody` or
+    /// The setting `accounts.reach`, which says whom users can find and write to: `everybody` or
     /// `shared_chat`. Nil from earlier releases.
     public var reach: String?
 

@@ -113,7 +113,7 @@ public struct ClientLimits: Hashable, Sendable {
 public struct ConversationChange: Hashable, Sendable {
     public enum Change: String, CaseIterable, Sendable {
         case added, removed, read
-        /// Of the user's settings for the chat, only `mutedUntil` has changed.
+        /// The user's settings for the chat have changed only in `mutedUntil`.
         case muted
         case settings
     }

@@ -1,7 +1,7 @@
 internal import Base
 
-/// Those direct chats of a user that other membership groups store, by their other member, the
-/// peer. While it is empty, it takes only the memory of one pointer.
+/// A user's direct chats that other membership groups store, by each chat's other member, the
+/// peer. An empty list takes only the memory of one pointer.
 struct DirectChats: Sendable {
     /// Ascending by peer.
     private(set) var all: [(peer: UserID, chat: ChatID)] = []

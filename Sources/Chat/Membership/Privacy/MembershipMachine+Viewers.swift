@@ -88,7 +88,7 @@ extension MembershipMachine {
 
     // MARK: Receipts and signals
 
-    /// Those of the users who neither send nor get read receipts.
+    /// The users in `wanted` who neither send nor get read receipts.
     func privateReaders(among wanted: [UserID]) -> [UserID] {
         wanted.filter { readsPrivately($0) }
     }
