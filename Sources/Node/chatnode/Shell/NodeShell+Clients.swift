@@ -10,8 +10,8 @@ import SystemIO
 /// grows with the time that it uses, and the client with the lowest tag is read next. A client that
 /// has used up its own share of the time is throttled, or "resting". A client is quiet if its last
 /// read got fewer bytes than it could have, and is flooding if it sends faster than it is read.
-/// Under overload, a client that has waited too long is overdue, and its messages are refused
-/// ("shed").
+/// A client that has waited too long is overdue, and is read first. Under overload, its messages
+/// are refused ("shed").
 extension NodeShell {
     /// The time that an iteration spends on reading from all clients together. The read that
     /// exceeds it is the last one.
@@ -36,12 +36,13 @@ extension NodeShell {
     }
 
     func handleClients() {
-        // Operators, and new connections that may be a load balancer's probes, skip the queue.
+        // Operators, new connections that may be a load balancer's probes, and clients that have
+        // waited too long skip the queue.
         if !waiting.isEmpty {
             serveFirst(.admin)
             serveFirst(.new)
+            serveOverdue()
         }
-        if overload.stage == .refusing { serveOverdue() }
         let ready = readyBuffers.take(&readyClients)
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
@@ -88,7 +89,8 @@ extension NodeShell {
         }
     }
 
-    /// Reads the clients that have waited too long, and has their messages refused.
+    /// Reads the clients that have waited too long. In the stage `refusing`, the node refuses their
+    /// messages.
     private func serveOverdue() {
         var now = SystemClock.instant()
         let end = now.nanoseconds + Self.overdueNanoseconds
@@ -97,12 +99,13 @@ extension NodeShell {
             guard let connection = endWait(of: id) else { continue }
             let earlierShedCount = Self.shedCount(of: &node)
             // If the client uses the node normally, forget the time that it has used. It then comes
-            // early in the queue, and is not refused again and again.
+            // early in the queue, and is not overdue again and again.
             if connection.reads.isOrdinary { connection.tag = .min }
             // A client that is neither quiet nor flooding is new, or is in the middle of a long
             // message. Do not refuse it: such clients are always last in the queue, so no retry of
             // theirs could succeed.
-            connection.isOverdue = connection.reads.isQuiet || connection.reads.isFlooding
+            let isRefusable = connection.reads.isQuiet || connection.reads.isFlooding
+            connection.isOverdue = overload.stage == .refusing && isRefusable
             let cost = serve(connection, isCrowded: true, from: &now)
             connection.isOverdue = false
             let refusedCount = Self.shedCount(of: &node) - earlierShedCount

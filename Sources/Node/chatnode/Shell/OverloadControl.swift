@@ -1,8 +1,8 @@
 public import Base
 
 /// Decides whether the node is overloaded, by how long clients wait until it reads their sockets.
-/// It also decides which clients are overdue, that is, have waited so long that their messages are
-/// refused. It tracks the same clients as the `FairQueue`, in which they wait to be read.
+/// It also decides which clients are overdue, that is, have waited so long that they are read
+/// before all others. It tracks the same clients as the `FairQueue`, in which they wait to be read.
 ///
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
 /// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the
@@ -110,14 +110,25 @@ public struct OverloadControl {
         queues[kind.rawValue].popDue(atNanoseconds: .max)
     }
 
-    /// Removes and returns the client that has waited longest, if that is too long. Nil unless the
-    /// node is refusing, and has time left for that.
+    /// Removes and returns the client that has waited longest, if that is too long. Returns nil
+    /// while overdue clients have used up their share of the time.
+    ///
+    /// A node with few waiting clients never begins to refuse, but its `FairQueue` can still starve
+    /// one of them. For example, a client is charged 20 ms if the kernel pauses the process during
+    /// its read. The queue then gives each of 200 other busy clients 20 ms first, which takes 4 s.
+    /// So such a node also returns overdue clients, but only ordinary ones. A node with more
+    /// waiting clients saves the time for its refusals, which will soon begin.
     public mutating func nextOverdue(at now: Instant) -> ConnectionID? {
-        guard stage == .refusing, overdueRestEnd <= now else { return nil }
+        guard overdueRestEnd <= now else { return nil }
+        let limit = now.nanoseconds - Self.overdueWait.nanoseconds
+        guard stage == .refusing else {
+            let ordinary = ClientKind.ordinary.rawValue
+            guard queues[ordinary].count <= Self.toleratedClientsCount else { return nil }
+            return queues[ordinary].popDue(atNanoseconds: limit)
+        }
         let oldest = queues.indices.min {
             queues[$0].earliestNanoseconds ?? .max < queues[$1].earliestNanoseconds ?? .max
         }
-        let limit = now.nanoseconds - Self.overdueWait.nanoseconds
         return oldest.flatMap { queues[$0].popDue(atNanoseconds: limit) }
     }
 

@@ -15,11 +15,13 @@ struct OverloadControlTests {
         var queue = FairQueue()
         var arrivals: [Instant] = []
 
-        mutating func arrive(_ count: Int, as kind: OverloadControl.ClientKind = .ordinary) {
+        mutating func arrive(
+            _ count: Int, as kind: OverloadControl.ClientKind = .ordinary, used: Duration = .zero
+        ) {
             for _ in 0..<count {
                 let client = ConnectionID(UInt64(arrivals.count))
                 // Some clients have used more time than others, so the queue lets them starve.
-                var tag = Int64(arrivals.count % 7)
+                var tag = used.nanoseconds + Int64(arrivals.count % 7)
                 queue.add(client, tag: &tag)
                 control.add(client, as: kind, at: now)
                 arrivals.append(now)
@@ -48,17 +50,27 @@ struct OverloadControlTests {
             if queue.isEmpty { now = now + .milliseconds(2) }
             while let client = control.nextOverdue(at: now) {
                 queue.remove(client)
-                refusedCount += 1
-                now = now + .microseconds(20)
-                control.chargeOverdue(.microseconds(20), refusedCount: messagesPerClient, at: now)
+                if control.stage == .refusing {
+                    refusedCount += 1
+                    now = now + .microseconds(20)
+                    control.chargeOverdue(
+                        .microseconds(20), refusedCount: messagesPerClient, at: now)
+                } else {
+                    accept(client)
+                    control.chargeOverdue(.microseconds(200), refusedCount: 0, at: now)
+                }
             }
             for _ in 0..<50 {
                 guard let client = queue.next() else { break }
                 control.remove(client)
-                acceptedWaits.append(now - arrivals[Int(client.rawValue)])
-                now = now + .microseconds(200)
+                accept(client)
             }
             control.endTurn(at: now)
+        }
+
+        private mutating func accept(_ client: ConnectionID) {
+            acceptedWaits.append(now - arrivals[Int(client.rawValue)])
+            now = now + .microseconds(200)
         }
     }
 
@@ -83,6 +95,25 @@ struct OverloadControlTests {
         node.arrive(2_000, as: .other)
         node.wait(milliseconds: 10_000)
         #expect(node.control.stage == .normal)
+    }
+
+    @Test func `the queue does not starve an ordinary client while the node refuses nothing`() {
+        var node = Model()
+        node.arrive(1, used: TimeBudget.costMaximum)
+        // The node is just fast enough, so about 100 others stay ahead of that client.
+        node.arrive(100)
+        node.offer(5_000, seconds: 1)
+        #expect(node.control.stage == .normal && node.refusedCount == 0)
+        let longWaits = node.acceptedWaits.filter { $0 >= .milliseconds(200) }
+        #expect(longWaits.count == 1 && longWaits[0] < .milliseconds(250))
+    }
+
+    @Test func `a flooding client is not overdue while the node refuses nothing`() {
+        var node = Model()
+        node.arrive(1, as: .other)
+        node.wait(milliseconds: 1_000)
+        let overdue = node.control.nextOverdue(at: node.now)
+        #expect(overdue == nil)
     }
 
     @Test func `refusals leave most of the time to accepted messages, however many come`() {
