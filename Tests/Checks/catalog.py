@@ -242,7 +242,9 @@ def client_parts() -> Iterator[Part]:
 
 
 def platform_parts() -> Iterator[Part]:
-    yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
+    # scripts/test asks for the full workload, which a user of "swift test" does not get.
+    plain = "env --unset ROOKERY_TESTS swift test"
+    yield long("swift-test", 'plain "swift build" and "swift test"', plain, (PLAIN,))
     layout = "need nm; scripts/bench layout --built --check"
     yield long("layout", "the list of hot functions is fresh and in use", layout, (RELEASE,))
     yield long("arm64", "the checksum in an emulator", "scripts/test arm64", ())
