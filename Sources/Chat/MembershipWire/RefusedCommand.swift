@@ -192,10 +192,11 @@ public struct RefusedCommand: Sendable {
             case .silence: return "admins may silence members, and the owner may change roles"
             case .ban: return "the owner may ban any other user, and admins may ban members"
             case .edit(let edit) where edit.isOnlyExpiry:
-                return
-                    "admins of a group may set the expiry, and those who may write in a direct chat"
+                return "in a group, only admins may set the expiry; "
+                    + "in a direct chat, only members who may write there may set it"
             case .edit(let edit) where edit.settings.data != nil:
-                return "admins of a group may set data; in a direct chat, set no other field"
+                return "in a group, only admins may set data; "
+                    + "in a direct chat, a request that sets data must set no other field"
             case .edit, .createInvite, .revokeInvite, .unban:
                 return "only admins of a group may do this"
             case .setMember where !command.isByKey: return nil
