@@ -71,8 +71,8 @@ public struct PeerClocks: Sendable {
 
         /// The peer's clock minus this node's clock.
         func offset(at moment: Moment) -> Int64 {
-            // If this node's clock was set since the reading, take that out. Otherwise the peer's
-            // clock would seem to have jumped too, until its next frame.
+            // If this node's clock was set since the reading, take that out. Without this
+            // correction, the peer's clock would seem to have jumped too, until its next frame.
             let jump = moment.jumpMilliseconds(since: measuredAt)
             return offsetMilliseconds &- (abs(jump) > jumpMinimumMilliseconds ? jump : 0)
         }

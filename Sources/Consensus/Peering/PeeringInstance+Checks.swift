@@ -39,8 +39,8 @@ extension PeeringInstance {
     }
 
     /// Sends a large frame over each open link, because another link was lost. If this node's
-    /// network loses large packets, all its links now hang and are closed. Otherwise the node could
-    /// go on leading over links that have carried only heartbeats so far.
+    /// network loses large packets, all its links now hang and are closed. Without these frames,
+    /// such a node could go on leading over links that have carried only heartbeats so far.
     ///
     /// When a node of a large cluster dies, all others would ping each other. So each pings only
     /// its connections for Raft's messages to its `partners`: the voters of its own groups and of

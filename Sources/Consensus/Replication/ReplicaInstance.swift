@@ -370,7 +370,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 public struct ReplicaPulse: Sendable {
     public let isLeader: Bool
     public let leader: NodeID?
-    /// So many history flushes wait for the disk that the replica should get no more commands.
+    /// Whether so many history flushes wait for the disk that the replica should get no more
+    /// commands.
     public let isBackedUp: Bool
     /// Whether requests wait for the end of the turn. The node does not renew its copy of the pulse
     /// after `propose` or `ask`.

@@ -59,8 +59,11 @@ extension NodeInstance {
             } else if rebuilder.read({ $0.hasDirectives }) {
                 carryOutRebuilder(at: moment, into: &directives)
             } else if reconciler.read({ $0.trials.hasWork }) {
+                // `reconciler` manages the leaders and voters of replica groups. Its trials split a
+                // copy of a large group's state, to see whether a real split would help.
                 carryOutSplitTrial(into: &directives)
             } else if monitor.read({ $0.gatherings.hasEnded }) {
+                // A gathering collects each node's part of the answer to an operator's request.
                 decodeGathering(into: &directives)
             } else if admin.read({ $0.hasWork }) {
                 serveAdmins(at: moment, into: &directives)
@@ -89,6 +92,7 @@ extension NodeInstance {
     /// Proposes the next batch of the audit log, and returns whether one was due. A retry needs no
     /// timer, because heartbeats make the node call this often enough.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
+        // `isServed` is false until the cluster is known to have a format that this program serves.
         guard audit.read({ $0.hasWork }), tables.isServed, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
@@ -99,6 +103,7 @@ extension NodeInstance {
     /// Starts the purges that are due, the search for unused attachments (a sweep), and the repairs
     /// between groups after a recovery. Call it about once a second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
+        // None of this may start while the cluster's format is unknown or awaits its upgrade.
         guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
         // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
         // of most nodes have reached, beyond which no purge may go.
@@ -107,6 +112,8 @@ extension NodeInstance {
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)
         }
         carryOut(wanted, at: moment)
+        // `chatReconciler` repairs the data on which two groups disagree after one has lost
+        // entries.
         for (group, next) in chatReconciler.start(replicas, tables.forReconciler) {
             submit(next, for: .reconciliation(group), at: moment)
         }
@@ -163,10 +170,12 @@ extension NodeInstance {
             else { return release(image) }
             storage.begin(image, as: replica)
         case (.splitTrial, .restored(let gain as GroupSize)):
+            // `gain` is how much smaller than the group its larger half would be after a split.
             reconciler.call { [groups = replicas.groups] in
                 $0.trials.end(with: gain, keeping: groups)
             }
         case (.gathering, .restored(let outcome as GatheringWork.Outcome)):
+            // A worker has decoded the nodes' answers to an operator's request.
             gatheringDecoded(outcome, at: moment)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
             rebuilder.call { $0.handle(.made(rebuild, outcome), at: moment.monotonic) }

@@ -32,8 +32,8 @@ extension MessageMachine {
             if let lifetime = entry.storedLifetime { recordEnd(of: lifetime) }
             recordUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
         case .delete?:
-            // If the deleted message has expired already, it stays in `uses` until a purge.
-            // Otherwise its attachment would count as an unused upload, which its owner can
+            // If the deleted message has expired already, it stays in `uses` until a purge. Without
+            // that record, its attachment would count as an unused upload, which its owner can
             // download.
             if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
                 planPurge(at: applied.time)

@@ -109,8 +109,8 @@ extension HistoryStore {
     }
 
     /// Has a worker build the next piece of the index. If searches scan the file meanwhile, the
-    /// work gets the priority of a flush. Otherwise their scans would leave it no processor time,
-    /// and searches would stay slow.
+    /// work gets the priority of a flush. Without that priority, their scans would leave it no
+    /// processor time, and searches would stay slow.
     private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
     {
         work(job, .index(writer), isMissed(name) ? .flushing : .maintenance)

@@ -44,8 +44,8 @@ extension HistoryStore {
         }
     }
 
-    /// The leader reads all history files of an offer before it releases any. So small offers free
-    /// the space gradually.
+    /// The leader reads all history files of an offer before it releases any. Offers are therefore
+    /// kept small, so that the space is freed gradually.
     private static var offeredRunsMaximum: Int { 16 }
     /// An orphan may have 100,000 parts. Looking at all for each offer would stall the node.
     private static var sampledPartsMaximum: Int { 1_024 }

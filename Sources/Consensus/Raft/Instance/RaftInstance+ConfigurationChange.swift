@@ -132,7 +132,7 @@ extension RaftInstance {
     }
 
     /// Returns to the old voters if the joint configuration that this leader has appended is not
-    /// committed in time. Otherwise new voters that fail would block the group for good.
+    /// committed in time. Without this, new voters that fail would block the group for good.
     ///
     /// This is safe because the incoming voters cannot have decided anything alone. A leader that
     /// is elected in the joint phase also needs a majority of the outgoing voters, and such a

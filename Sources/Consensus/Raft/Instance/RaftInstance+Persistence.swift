@@ -2,9 +2,9 @@ public import Base
 import Settings
 
 // Holds back votes and acknowledgements until their state is on disk, and releases them when the
-// write completes. Otherwise a node could crash and forget what it has promised. Each write has a
-// token, and `barrier` keeps each message until the write with its token is durable. `Pitfalls.md`
-// lists the tests under "Persist before send".
+// write completes. Without this, a node could crash and forget what it has promised. Each write has
+// a token, and `barrier` keeps each message until the write with its token is durable.
+// `Pitfalls.md` lists the tests under "Persist before send".
 extension RaftInstance {
     /// All writes up to `token` are durable. Tokens may be skipped but must be reported in order.
     public mutating func writeDidPersist(

@@ -9,8 +9,8 @@ import Settings
 /// 1,000 a second, that adds 200 requests.
 ///
 /// If the leader is the bottleneck, the windows of all nodes together therefore hold about 200 ms
-/// of its work, however many nodes there are. Otherwise a window doubles in each round trip.
-/// `Routing.md` gives the reasons for the numbers.
+/// of its work, however many nodes there are. If the leader is not the bottleneck, a window doubles
+/// in each round trip. `Routing.md` gives the reasons for the numbers.
 struct RequestWindow: Sendable {
     private struct Load: Sendable {
         var count = 0

@@ -134,7 +134,7 @@ extension CoordinationServiceInstance {
     public mutating func takeSilentSessions() -> SilentSessions? { silentSessions.take() }
 
     /// Call this on a new leader with the sessions from which the previous leader never heard. They
-    /// get only the rest of their timeout, unless they were active since. Otherwise repeated
+    /// get only the rest of their timeout, unless they were active since. Without this, repeated
     /// transfers of the leadership would keep a dead session alive.
     public mutating func inherit(
         _ silent: SilentSessions, at moment: Moment,

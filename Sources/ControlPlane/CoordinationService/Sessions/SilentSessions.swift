@@ -3,8 +3,9 @@ import Coordination
 import ZooKeeperWire
 
 /// The ZooKeeper sessions from which the coordination group's leader has heard nothing throughout
-/// its term. The leader sends them to the next leader when it transfers the leadership. Otherwise
-/// each transfer would restart their timeouts, and a dead client could keep its locks for ever.
+/// its term. The leader sends them to the next leader when it transfers the leadership. Without
+/// this, each transfer would restart their timeouts, and a dead client could keep its locks for
+/// ever.
 public struct SilentSessions: Sendable {
     struct Session: Sendable {
         /// The session, and the zxid at which it got its present connection.

@@ -52,8 +52,8 @@ package struct DelayWatch: Sendable {
 
     /// The delays for a group's Raft. A leader steps down if a quorum takes longer than
     /// `roundMaximum` to confirm a heartbeat. That limit grows with the delays among the other
-    /// voters. This takes its largest value in the last `peakReadingsCount` seconds, so that the
-    /// leader gives way only to voters that have been fast all that time.
+    /// voters. The result has the largest `roundMaximum` of the last `peakReadingsCount` seconds,
+    /// so that the leader gives way only to voters that have been fast all that time.
     package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
         -> RaftDelays
     {
@@ -95,9 +95,10 @@ package struct DelayWatch: Sendable {
                 continue
             }
             // Blame the end that has more slow links. With equal counts, each end blames itself.
-            // The counts are sums over all readings. A difference of less than one link in
-            // `steadyReadingsCount` readings counts as equal, because the peer's measurements
-            // arrive later.
+            // Each count is a total over all kept readings, so a link that is slow in three
+            // readings adds 3. The peer is blamed only if its total exceeds this node's by at least
+            // `steadyReadingsCount`. A smaller difference counts as equal, because the peer's
+            // measurements arrive later.
             let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
             let blamesPeer = excess >= Self.steadyReadingsCount
             let (node, end) = blamesPeer ? (peer, table.own) : (table.own, peer)

@@ -8,7 +8,7 @@ struct HistoryRun: ~Copyable {
     /// The bytes of an encoded entry besides its text.
     private static let entryOverheadBytes = 24
     /// How many pages of messages are read between two evictions of the history files from the
-    /// kernel's cache. So few reads do not warm that cache.
+    /// kernel's cache. The number is small, so that these reads do not warm that cache.
     private static let roundPagesCount = 1_000
 
     /// The nodes, which this process starts itself.

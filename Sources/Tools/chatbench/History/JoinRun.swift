@@ -34,6 +34,11 @@ struct JoinRun {
         follower = try own.cluster.node(other.node)
     }
 
+    /// Fills the group with `bytes` bytes of texts, and compares the latency of sends before and
+    /// while the follower joins again. Then checks the messages that the new replica returns.
+    ///
+    /// - Parameter normalSeconds: how long to measure sends before the follower's data is deleted.
+    ///   This gives the normal latency, the baseline of the comparison.
     func measure(bytes: Int, normalSeconds: Int) throws(BenchFailure) {
         var filling = try prepareFilling()
         try filling.connect()

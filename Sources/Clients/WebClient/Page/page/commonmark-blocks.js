@@ -103,7 +103,7 @@ class CommonMarkBlocks {
   #parseSpans;
   /** @type {OpenContainer[]} */
   #open = [{ parts: [], indent: 0 }];
-  /** So many of the open containers go on in the current line. */
+  /** How many of the open containers go on in the current line. */
   #continuedCount = 1;
   /** @type {OpenLeaf | undefined} */
   #leaf;

@@ -2,7 +2,7 @@ import { isAdminOf } from "./rules.js";
 
 /** Browsers run a timer at once if it is set for more than 24 days. */
 const SILENCE_TIMER_MILLISECONDS_MAXIMUM = 86_400_000;
-/** So many profiles load with the members, so that a pasted name mentions at once. */
+/** How many profiles load with the members, so that a pasted name mentions at once. */
 const PRELOADED_PROFILES = 200;
 
 /** @typedef {{user: string, role: string, silenced_until?: number}} Member */

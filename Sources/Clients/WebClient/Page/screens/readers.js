@@ -7,7 +7,7 @@ import { openDialog } from "./modals.js";
 import { openProfile } from "./profile-card.js";
 
 const READER_ROWS_STEP = 100;
-/** So many entries after the message are searched for joins. */
+/** How many entries after the message are searched for joins. */
 const JOIN_SEARCH_ENTRIES = 200;
 
 /**
