@@ -1,8 +1,8 @@
 import Base
 import ChatWire
 
-/// Finds the last entry of a chat that this client has reported to its app and that the cluster
-/// still has. It reads the chat backwards.
+/// Reads a chat backwards, to find the last entry that this client has reported to its app and that
+/// the cluster still has.
 ///
 /// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers.
 /// Each entry has a digest, which is a running hash of the log up to it. If the last reported entry

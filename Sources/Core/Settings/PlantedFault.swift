@@ -196,7 +196,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case presenceCancelsNotification
     /// The badge on the app's icon is not corrected when its user mutes a chat or blocks someone.
     case ownChoiceKeepsBadge
-    /// Every 410 from a hook removes a push token, even if it is the hook itself that is gone.
+    /// Every HTTP 410 from a hook removes a push token, even if it is the hook itself that is gone.
     case goneHookRemovesTokens
 
     // MARK: Accounts
@@ -215,11 +215,11 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case endedGroupAnswersRead
     /// After a split, a node creates a successor's replica again, and forgets votes and entries.
     case successorBegunTwice
-    /// A node removes a split group once it has the successors, before the group is retired.
+    /// A node removes a split group as soon as it has both successors, before the group is retired.
     case parentRemovedAtOnce
     /// After a split, a successor's log indexes start over instead of continuing its parent's.
     case successorCountsAnew
-    /// A new request goes to a successor while earlier ones still wait for the split group.
+    /// A new request goes to a successor while earlier requests still wait for the split group.
     case requestPassesParent
     /// Delivery moves on to the successors of a split group, and skips that group's last entries.
     case successorStreamedEarly
@@ -238,7 +238,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case editOutlivesMessage
     /// Expired messages are purged by one node's clock, without waiting for a majority's clocks.
     case purgeTrustsOneClock
-    /// A group forgets an expired message's attachments although their release has failed.
+    /// A group forgets an expired message's attachments although it has failed to release them.
     case expiredFileForgotten
     case deletedReplyCounts
     /// A sealed chat accepts a second MLS commit for the same epoch.
@@ -271,7 +271,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     // MARK: The app's check of a message before it is stored
 
     case refusalIgnored
-    /// A message whose check has ended is stored before an earlier one that still waits.
+    /// A message whose check has ended is stored before an earlier one that is still being checked.
     case checkedPostOvertakes
     /// The retry of a message that the check has changed is refused as a conflict.
     case changedRepeatConflicts
@@ -304,9 +304,9 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
 
     /// The delay of a slow link is reported as a wrong clock.
     case transitIsClockOffset
-    /// The time-out of a chat list does not allow for slow links.
+    /// The timeout of a request for a chat list does not allow for slow links.
     case listTimeoutFixed
-    /// An operator's request to all nodes does not allow for slow links in its time-out.
+    /// The timeout of an operator's request to all nodes does not allow for slow links.
     case gatheringTimeoutFixed
 
     // MARK: Faults that test `checkInvariants`

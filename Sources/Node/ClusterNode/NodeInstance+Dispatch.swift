@@ -92,7 +92,7 @@ extension NodeInstance {
     /// Proposes the next batch of the audit log, and returns whether one was due. A retry needs no
     /// timer, because heartbeats make the node call this often enough.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        // `isServed` is false until the cluster is known to have a format that this program serves.
+        // `isServed` is false while the cluster's format is unknown or awaits its upgrade.
         guard audit.read({ $0.hasWork }), tables.isServed, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
@@ -103,7 +103,7 @@ extension NodeInstance {
     /// Starts the purges that are due, the search for unused attachments (a sweep), and the repairs
     /// between groups after a recovery. Call it about once a second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
-        // None of this may start while the cluster's format is unknown or awaits its upgrade.
+        // `isServed` is false while the cluster's format is unknown or awaits its upgrade.
         guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
         // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
         // of most nodes have reached, beyond which no purge may go.
@@ -170,7 +170,7 @@ extension NodeInstance {
             else { return release(image) }
             storage.begin(image, as: replica)
         case (.splitTrial, .restored(let gain as GroupSize)):
-            // `gain` is how much smaller than the group its larger half would be after a split.
+            // `gain` says by how much a split's larger successor would be smaller than the group.
             reconciler.call { [groups = replicas.groups] in
                 $0.trials.end(with: gain, keeping: groups)
             }

@@ -1,7 +1,7 @@
 internal import Base
 
-/// A user's direct chats that other membership groups store, by each chat's other member, the
-/// peer. An empty list takes only the memory of one pointer.
+/// A list of a user's direct chats that other membership groups store. Its key is a chat's other
+/// member, the peer. An empty list takes only the memory of one pointer.
 struct DirectChats: Sendable {
     /// Ascending by peer.
     private(set) var all: [(peer: UserID, chat: ChatID)] = []

@@ -9,13 +9,13 @@ public struct Lifetime: Hashable, Sendable {
     /// none. In what the message group returns to readers, it is the earlier of this time and the
     /// end of the operator's retention.
     public var end: WallTime?
-    /// Protects the message from purges that began before it was stored. It is normally 0.
+    /// The number of the last purge that must spare this message. It is normally 0.
     ///
     /// A purge destroys the messages that have expired by some cut-off time, and has the number of
     /// the flush that began it. Its cut-off stays in force: whatever falls under it counts as
     /// expired from then on. A new message can fall under an old cut-off if it is imported, or if
-    /// the clocks were set back. It then gets the number of the group's latest purge of expired
-    /// messages here, and only purges with a higher number apply to it.
+    /// the clocks were set back. This field then has the number of the group's latest purge of
+    /// expired messages, and only purges with a higher number apply to the message.
     public var sparedThrough: UInt64 = 0
 
     public init(start: WallTime, end: WallTime? = nil) {

@@ -10,8 +10,8 @@ import SystemIO
 /// grows with the time that it uses, and the client with the lowest tag is read next. A client that
 /// has used up its own share of the time is throttled, or "resting". A client is quiet if its last
 /// read got fewer bytes than it could have, and is flooding if it sends faster than it is read.
-/// A client that has waited too long is overdue, and is read first. Under overload, its messages
-/// are refused ("shed").
+/// A client that has waited too long is overdue. `OverloadControl.nextOverdue` chooses the overdue
+/// clients that skip the queue. In the stage `refusing`, their messages are refused ("shed").
 extension NodeShell {
     /// The time that an iteration spends on reading from all clients together. The read that
     /// exceeds it is the last one.

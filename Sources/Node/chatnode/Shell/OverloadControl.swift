@@ -111,13 +111,17 @@ public struct OverloadControl {
     }
 
     /// Removes and returns the client that has waited longest, if that is too long. Returns nil
-    /// while overdue clients have used up their share of the time.
+    /// while overdue clients have used up their share of the time. In the stage `refusing`, the
+    /// client may be of any kind. In the other stages it is always an ordinary one.
     ///
-    /// A node with few waiting clients never begins to refuse, but its `FairQueue` can still starve
-    /// one of them. For example, a client is charged 20 ms if the kernel pauses the process during
-    /// its read. The queue then gives each of 200 other busy clients 20 ms first, which takes 4 s.
-    /// So such a node also returns overdue clients, but only ordinary ones. A node with more
-    /// waiting clients saves the time for its refusals, which will soon begin.
+    /// The other stages need this because the `FairQueue` can starve a client even if too few wait
+    /// to count as an overload. For example, a client is charged up to 20 ms if the kernel pauses
+    /// the process during its read. If 200 other clients are busy, the queue then gives each of
+    /// them 20 ms first, which takes 4 s.
+    ///
+    /// A node that is not refusing returns nil while more than `toleratedClientsCount` ordinary
+    /// clients wait. It will begin to refuse if that lasts, and saves the overdue clients' share of
+    /// the time for those refusals.
     public mutating func nextOverdue(at now: Instant) -> ConnectionID? {
         guard overdueRestEnd <= now else { return nil }
         let limit = now.nanoseconds - Self.overdueWait.nanoseconds
