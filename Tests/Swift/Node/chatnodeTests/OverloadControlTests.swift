@@ -108,7 +108,7 @@ struct OverloadControlTests {
         #expect(longWaits.count == 1 && longWaits[0] < .milliseconds(250))
     }
 
-    @Test func `a flooding client is not overdue while the node refuses nothing`() {
+    @Test func `only an ordinary client is overdue while the node refuses nothing`() {
         var node = Model()
         node.arrive(1, as: .other)
         node.wait(milliseconds: 1_000)
