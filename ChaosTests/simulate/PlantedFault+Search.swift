@@ -169,7 +169,7 @@ extension PlantedFault {
             )
         case .termUsedTwice:
             (
-                .plan("copied_folders"), "OneHistory",
+                .plan("forgotten_terms"), "OneHistory",
                 "voters that may be restored from backups use no term twice"
             )
         case .commandPassesSeal:
