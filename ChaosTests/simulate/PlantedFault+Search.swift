@@ -263,7 +263,7 @@ extension PlantedFault {
                 "a session begins when all nodes know of it"
             )
         case .ownRepeatCalledDuplicate:
-            (.plan("leader_kills"), "DuplicatesAreRepeats", "a duplicate is a retry by the client")
+            (.plan("lost_replies"), "DuplicatesAreRepeats", "a duplicate is a retry by the client")
         case .revocationAnsweredAtOnce:
             (
                 .plan("people"), "RevokedTokensAreRefused",
