@@ -297,7 +297,7 @@ extension PlantedFault {
         case .deletedAccountReceives:
             (.plan("privacy"), "PrivacyHolds", "a deleted account receives nothing")
         case .keptRowOutlivesChange:
-            (.plan("privacy"), "ListsAreWhole", "a kept row ends when its chat changes")
+            (.plan("cached_lists"), "ListsAreWhole", "a kept row ends when its chat changes")
         case .presenceCancelsNotification:
             (.plan("phones"), "PhonesRing", "presence only postpones a notification")
         case .ownChoiceKeepsBadge:
