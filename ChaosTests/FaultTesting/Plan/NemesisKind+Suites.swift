@@ -30,6 +30,7 @@ extension NemesisKind {
 
     private static let keysInSimulator: [(keys: [PlanStep.Key], kinds: [NemesisKind])] = [
         ([.on], [.wipe, .otherLimits, .otherShards, .otherTimeouts, .otherSettings, .cancelMove]),
+        ([.on], [.backUp]),
         ([.on, .value], [.damage, .harmRun]),
         ([.on, .seconds], [.killOne, .killLeader, .killSeveral, .killAll, .killInRecovery]),
         ([.on, .seconds], [.stayAway, .gracefulRestart, .pause, .suspend, .rollBack]),
