@@ -94,9 +94,9 @@ extension NodeShell {
     private func serveOverdue() {
         var now = SystemClock.instant()
         let end = now.nanoseconds + Self.overdueNanoseconds
-        while now.nanoseconds < end, let id = overload.nextOverdue(at: now) {
-            waiting.remove(id)
-            guard let connection = endWait(of: id) else { continue }
+        while now.nanoseconds < end, let overdue = overload.nextOverdue(at: now) {
+            waiting.remove(overdue.id)
+            guard let connection = endWait(of: overdue.id) else { continue }
             let earlierShedCount = Self.shedCount(of: &node)
             // If the client uses the node normally, forget the time that it has used. It then comes
             // early in the queue, and is not overdue again and again.
@@ -105,9 +105,9 @@ extension NodeShell {
             // message. Do not refuse it: such clients are always last in the queue, so no retry of
             // theirs could succeed.
             let isRefusable = connection.reads.isQuiet || connection.reads.isFlooding
-            connection.isOverdue = overload.stage == .refusing && isRefusable
+            connection.refusesMessages = overdue.shouldRefuse && isRefusable
             let cost = serve(connection, isCrowded: true, from: &now)
-            connection.isOverdue = false
+            connection.refusesMessages = false
             let refusedCount = Self.shedCount(of: &node) - earlierShedCount
             overload.chargeOverdue(cost, refusedCount: refusedCount, at: now)
         }

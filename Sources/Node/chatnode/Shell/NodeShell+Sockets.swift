@@ -82,7 +82,7 @@ extension NodeShell {
         if connection.phase == .open, !plain.isEmpty {
             if connection.port == .peer {
                 handle(.peerReceived(connection.id, plain))
-            } else if connection.isOverdue {
+            } else if connection.refusesMessages {
                 handle(.overdueClientReceived(connection.id, plain))
             } else {
                 handle(.clientReceived(connection.id, plain))

@@ -21,15 +21,24 @@ public struct OverloadControl {
         /// the cluster, as messages do (`ReadPattern.isOrdinary`). Only the wait of these clients
         /// is a sign of overload.
         case ordinary
+        /// A ZooKeeper client that sends little at a time.
+        case quietZooKeeper
         case admin
         /// A connection that has never been read, so it may be the probe of a load balancer.
         case new
-        /// Any other client, such as a ZooKeeper client, or one that sends a flood of bytes that
-        /// cause no request to the cluster. The `FairQueue` may hold it back on purpose.
+        /// Any other client, such as a busy ZooKeeper client, or one that sends a flood of bytes
+        /// that cause no request to the cluster. The `FairQueue` may hold it back on purpose.
         case other
     }
 
-    /// With so many ordinary clients waiting, throughput matters more than latency.
+    /// A client that has waited too long, and is to be read now.
+    public struct OverdueClient {
+        public let id: ConnectionID
+        /// Whether the node should refuse the messages that it reads.
+        public let shouldRefuse: Bool
+    }
+
+    /// With this many ordinary clients waiting, throughput matters more than latency.
     private static let backlogClientsCount = 32
     /// Up to this many waiting clients never count as an overload, however fast they send and
     /// however slow the node is.
@@ -38,6 +47,8 @@ public struct OverloadControl {
     /// `overdueWait`, so that the node still counts as behind while refusals bound the wait.
     private static let toleratedWait: Duration = .milliseconds(100)
     private static let overdueWait: Duration = .milliseconds(200)
+    /// The clients that the `FairQueue` has no reason to hold back.
+    private static let wellBehavedKinds: [ClientKind] = [.ordinary, .quietZooKeeper]
     /// A longer loop iteration is a stall of the disk or the process, and says nothing about the
     /// load.
     private static let countedTurnMaximum: Duration = .milliseconds(100)
@@ -58,7 +69,7 @@ public struct OverloadControl {
     /// cheapest to store. If they are refused, the client sends them again, and each then needs a
     /// check for duplicates.
     private static let backlogPercent: Int64 = 5
-    /// With so many messages in one read, a client has a backlog.
+    /// With this many messages in one read, a client has a backlog.
     private static let backlogMessagesCount = 4
 
     /// One queue for each `ClientKind`, ordered by the start of the wait.
@@ -112,7 +123,8 @@ public struct OverloadControl {
 
     /// Removes and returns the client that has waited longest, if that is too long. Returns nil
     /// while overdue clients have used up their share of the time. In the stage `refusing`, the
-    /// client may be of any kind. In the other stages it is always an ordinary one.
+    /// client may be of any kind. In the other stages it is `ordinary` or `quietZooKeeper`, and its
+    /// messages are accepted.
     ///
     /// The other stages need this because the `FairQueue` can starve a client even if too few wait
     /// to count as an overload. For example, a client is charged up to 20 ms if the kernel pauses
@@ -122,21 +134,24 @@ public struct OverloadControl {
     /// A node that is not refusing returns nil while more than `toleratedClientsCount` ordinary
     /// clients wait. It will begin to refuse if that lasts, and saves the overdue clients' share of
     /// the time for those refusals.
-    public mutating func nextOverdue(at now: Instant) -> ConnectionID? {
-        guard overdueRestEnd <= now else { return nil }
+    public mutating func nextOverdue(at now: Instant) -> OverdueClient? {
+        let isRefusing = stage == .refusing
+        let hasFewWaiting = queues[ClientKind.ordinary.rawValue].count <= Self.toleratedClientsCount
+        guard overdueRestEnd <= now, isRefusing || hasFewWaiting else { return nil }
+        let kinds = isRefusing ? ClientKind.allCases : Self.wellBehavedKinds
         let limit = now.nanoseconds - Self.overdueWait.nanoseconds
-        guard stage == .refusing else {
-            let ordinary = ClientKind.ordinary.rawValue
-            guard queues[ordinary].count <= Self.toleratedClientsCount else { return nil }
-            return queues[ordinary].popDue(atNanoseconds: limit)
-        }
-        let oldest = queues.indices.min {
-            queues[$0].earliestNanoseconds ?? .max < queues[$1].earliestNanoseconds ?? .max
-        }
-        return oldest.flatMap { queues[$0].popDue(atNanoseconds: limit) }
+        guard let oldest = kinds.min(by: { waitStart(of: $0) < waitStart(of: $1) }),
+            let id = queues[oldest.rawValue].popDue(atNanoseconds: limit)
+        else { return nil }
+        return OverdueClient(id: id, shouldRefuse: isRefusing)
     }
 
-    /// Counts the time for reading an overdue client, and for refusing so many of its messages.
+    /// When the first client of this kind began to wait, in nanoseconds; `.max` if none waits.
+    private func waitStart(of kind: ClientKind) -> Int64 {
+        queues[kind.rawValue].earliestNanoseconds ?? .max
+    }
+
+    /// Counts the time for reading an overdue client, and for refusing its messages.
     public mutating func chargeOverdue(_ cost: Duration, refusedCount: Int, at now: Instant) {
         let hasBacklog = refusedCount >= Self.backlogMessagesCount
         let percent = hasBacklog ? Self.backlogPercent : Self.overduePercent

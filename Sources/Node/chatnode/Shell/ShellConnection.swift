@@ -79,7 +79,7 @@ final class ShellConnection: Pollable {
     var reads = ReadPattern()
     /// True during a read whose messages the node must refuse, because they have waited too long on
     /// an overloaded node.
-    var isOverdue = false
+    var refusesMessages = false
 
     init(id: ConnectionID, port: NodePort, socket: consuming StreamSocket, phase: Phase) {
         self.id = id
@@ -132,7 +132,8 @@ final class ShellConnection: Pollable {
     var kind: OverloadControl.ClientKind {
         if port == .admin { return .admin }
         if !wasRead { return .new }
-        return port == .client && reads.isOrdinary ? .ordinary : .other
+        guard reads.isOrdinary else { return .other }
+        return port == .coordination ? .quietZooKeeper : .ordinary
     }
 
     // MARK: Writing

@@ -48,15 +48,15 @@ struct OverloadControlTests {
 
         mutating func takeTurn() {
             if queue.isEmpty { now = now + .milliseconds(2) }
-            while let client = control.nextOverdue(at: now) {
-                queue.remove(client)
-                if control.stage == .refusing {
+            while let overdue = control.nextOverdue(at: now) {
+                queue.remove(overdue.id)
+                if overdue.shouldRefuse {
                     refusedCount += 1
                     now = now + .microseconds(20)
                     control.chargeOverdue(
                         .microseconds(20), refusedCount: messagesPerClient, at: now)
                 } else {
-                    accept(client)
+                    accept(overdue.id)
                     control.chargeOverdue(.microseconds(200), refusedCount: 0, at: now)
                 }
             }
@@ -97,9 +97,12 @@ struct OverloadControlTests {
         #expect(node.control.stage == .normal)
     }
 
-    @Test func `the queue does not starve an ordinary client while the node refuses nothing`() {
+    @Test(arguments: [OverloadControl.ClientKind.ordinary, .quietZooKeeper])
+    func `the queue does not starve a client after one slow read`(
+        kind: OverloadControl.ClientKind
+    ) {
         var node = Model()
-        node.arrive(1, used: TimeBudget.costMaximum)
+        node.arrive(1, as: kind, used: TimeBudget.costMaximum)
         // The node is just fast enough, so about 100 others stay ahead of that client.
         node.arrive(100)
         node.offer(5_000, seconds: 1)
@@ -108,7 +111,7 @@ struct OverloadControlTests {
         #expect(longWaits.count == 1 && longWaits[0] < .milliseconds(250))
     }
 
-    @Test func `only an ordinary client is overdue while the node refuses nothing`() {
+    @Test func `a flooding client does not skip the queue while the node refuses nothing`() {
         var node = Model()
         node.arrive(1, as: .other)
         node.wait(milliseconds: 1_000)
@@ -142,7 +145,7 @@ struct OverloadControlTests {
         let first = [
             node.control.nextOverdue(at: node.now), node.control.nextOverdue(at: node.now),
         ]
-        #expect(first == [ConnectionID(0), ConnectionID(1)])
+        #expect(first.map { $0?.id } == [ConnectionID(0), ConnectionID(1)])
     }
 
     @Test(arguments: [OverloadControl.ClientKind.admin, .new])
