@@ -94,7 +94,7 @@ extension NodeInstance {
     /// Whether the node is not fenced, can serve in the cluster's format, and has read a list of
     /// revoked tokens. Otherwise it rejects clients.
     public var acceptsClients: Bool {
-        !isFenced && tables.isServed && revocations.mayServe
+        !isFenced && tables.isFormatServed && revocations.mayServe
     }
 
     /// Tells the gateway whether to reject all clients, and which partitions of accounts it must

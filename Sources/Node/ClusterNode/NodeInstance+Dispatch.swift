@@ -92,8 +92,7 @@ extension NodeInstance {
     /// Proposes the next batch of the audit log, and returns whether one was due. A retry needs no
     /// timer, because heartbeats make the node call this often enough.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        // `isServed` is false while the cluster's format is unknown or awaits its upgrade.
-        guard audit.read({ $0.hasWork }), tables.isServed, plan.membershipGroup != nil,
+        guard audit.read({ $0.hasWork }), tables.isFormatServed, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
         submit(.record(.app(.audit(batch))), for: .audit, at: moment)
@@ -103,8 +102,7 @@ extension NodeInstance {
     /// Starts the purges that are due, the search for unused attachments (a sweep), and the repairs
     /// between groups after a recovery. Call it about once a second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
-        // `isServed` is false while the cluster's format is unknown or awaits its upgrade.
-        guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
+        guard isReady, !isFenced, stopping == nil, tables.isFormatServed else { return }
         // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
         // of most nodes have reached, beyond which no purge may go.
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))

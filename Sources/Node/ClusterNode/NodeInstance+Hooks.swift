@@ -15,7 +15,7 @@ extension NodeInstance {
     /// Tells the hooks the time, and which groups this node leads. A leader calls this with each
     /// heartbeat.
     mutating func advanceHooks(to moment: Moment) {
-        guard !hooks.isEmpty, tables.isServed else { return }
+        guard !hooks.isEmpty, tables.isFormatServed else { return }
         let led = stopping == nil ? replicas.servedGroups : []
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
     }

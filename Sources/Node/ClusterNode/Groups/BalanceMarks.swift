@@ -16,7 +16,7 @@ struct BalanceMarks {
     private(set) var changes: [GroupDirective] = []
 
     init(of node: borrowing NodeInstance, at now: Instant) {
-        guard !node.isFenced, node.tables.isServed, let tree = node.replicas.tree,
+        guard !node.isFenced, node.tables.isFormatServed, let tree = node.replicas.tree,
             node.tables.roster[node.plan.node] != nil
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)

@@ -50,7 +50,7 @@ struct GroupFacts: Sendable {
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
-            isFormatServed = tables.isServed
+            isFormatServed = tables.isFormatServed
             space = storage.level
             isStalled = storage.watch.hasStall
             readVerdict = storage.watch.slowReads?.verdict

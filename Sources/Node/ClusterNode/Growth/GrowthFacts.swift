@@ -130,7 +130,7 @@ extension NodeHoldings {
     /// Nil until the node has read the cluster format, and while that format is too old for it to
     /// serve clients.
     init?(of node: borrowing NodeInstance) {
-        guard node.tables.isServed else { return nil }
+        guard node.tables.isFormatServed else { return nil }
         var replicas: [Replica] = []
         for group in node.replicas.groups {
             let runBytes = node.history.runs(of: group).reduce(0) { $0 + $1.bytes }

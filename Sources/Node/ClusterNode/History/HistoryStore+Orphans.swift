@@ -24,7 +24,7 @@ extension HistoryStore {
         // exception is a group that has not split, and whose replica the node has removed itself.
         let isSound = !isFenced && !storage.hasLeftFiles
         // Keep all files while the cluster's format is unknown, or too old for this program.
-        guard tables.isServed else { return }
+        guard tables.isFormatServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
             let isElsewhere = assignment?.voters.contains(node) == false

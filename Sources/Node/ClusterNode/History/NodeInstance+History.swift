@@ -41,7 +41,7 @@ extension NodeInstance {
                     sendHistory(offer, of: group, to: RunPeer(node: voter, replica: .none))
                 }
             case .announce(let group, let message):
-                for member in replicas.runSources(of: group) where tables.isServed {
+                for member in replicas.runSources(of: group) where tables.isFormatServed {
                     sendBulk(.history, message, of: group, to: member)
                 }
             case .read(let ticket, let bytes, let isRefusal):

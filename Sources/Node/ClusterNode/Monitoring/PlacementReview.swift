@@ -17,7 +17,7 @@ struct PlacementReview {
 
     init(on node: borrowing NodeInstance) {
         // Judge nothing before the tables are read, or while the cluster waits for its upgrade.
-        guard node.tables.isServed else { return }
+        guard node.tables.isFormatServed else { return }
         let tables = node.tables
         if node.replicas.isLeader(of: GroupNumbers.coordination),
             let symptom = Self.gatewaySymptom(among: tables.nodes)

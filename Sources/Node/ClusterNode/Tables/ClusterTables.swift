@@ -82,7 +82,7 @@ struct ClusterTables: Sendable {
 
     /// Whether this program serves clients in the cluster's format. False while the cluster waits
     /// for its upgrade, and until this node has read the format.
-    var isServed: Bool { format >= .oldestServed }
+    var isFormatServed: Bool { format >= .oldestServed }
 
     /// The version of the data that was read last; nil if the znode did not exist.
     func version(of path: ZnodePath) -> Int32? { seen[path]?.version }

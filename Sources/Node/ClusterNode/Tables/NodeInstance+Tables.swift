@@ -41,7 +41,7 @@ extension NodeInstance {
     /// tree is new.
     mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
-        let wasServed: Bool = tables.isServed
+        let wasServed: Bool = tables.isFormatServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables belongs to a cluster, even if the tables are too old to have a cluster
         // id. `legacy` then stands for the missing id.
@@ -50,7 +50,7 @@ extension NodeInstance {
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(
             at: moment.monotonic, successorsOfRetired: tables.successors(ofRetired:))
-        if tables.isServed != wasServed {
+        if tables.isFormatServed != wasServed {
             fenceGateway(at: moment)
             reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
         }

@@ -47,7 +47,7 @@ extension NodeInstance {
     /// Raises the format if all nodes are ready for it, and otherwise logs why the node waits. Call
     /// it once a second. The tree refuses the write if another node was quicker.
     mutating func upgradeIfDue(at moment: Moment) {
-        guard !tables.isServed else { return }
+        guard !tables.isFormatServed else { return }
         if !isFenced, tables.areComplete, upgradeStatus.obstacle() == nil {
             let operations = TableOrder.raising(upgradeStatus, tables, tree: replicas.tree)
             writeTables(operations, for: .automaticUpgrade, at: moment)
