@@ -24,7 +24,7 @@ enum ChaosCommand {
             steps: [{ at: 5, do: "diskStall", on: "leader of g100", seconds: 15 }],
             nemeses: ["powerOffOne", "oneWay"] }
 
-        A step is one fault, `at` so many seconds. `on` is a node such as "n2", a list of nodes,
+        A step is one fault. `at` is in seconds. `on` is a node such as "n2", a list of nodes,
         "leader of g100", "follower of g100", "minority" or "all". g100 is the first group of
         replicas that stores messages. A nemesis is a kind of fault. Those in `nemeses` strike at
         random times.

@@ -3,7 +3,7 @@ import ChatWire
 
 /// The values of each `op`. `HistoryReader+Operations` and `+Observations` read them.
 extension HistoryWriter {
-    /// A JSON parser accepts only so many values, so a longer page begins in `part` lines.
+    /// A JSON parser limits the number of values, so a longer page begins in `part` lines.
     private static let entriesMaximum = 10_000
 
     mutating func write(_ item: Item, isInvoke: Bool, of history: History) {

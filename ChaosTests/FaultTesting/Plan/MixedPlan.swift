@@ -25,7 +25,7 @@ public enum MixedPlan {
         [.changeMembers, .transferLeader, .setReplicas, .cancelMove, .addresses],
         [.stayAway, .loseQuorum, .loseDomain, .smallDisk],
     ]
-    /// After so many refusals, the required keys count as impossible together.
+    /// After this many refusals, the required keys count as impossible together.
     private static let attemptsMaximum: Int = 1_000
     /// Postponed notifications take minutes, and so do long scripts between distant regions.
     private static let longHealSeconds: Int64 = 500

@@ -42,7 +42,7 @@ final class Relay {
     /// Nodes set `TCP_USER_TIMEOUT` to this. The option has no effect here, because the kernel
     /// acknowledges all bytes on loopback. So the relay ends a silent connection itself.
     private static let silenceMaximum = 3 * Nanoseconds.second
-    /// A narrow link carries its bytes in so many portions a second.
+    /// A narrow link carries its bytes in this many portions a second.
     private static let portionsPerSecond: Int64 = 50
 
     /// - Parameter key: the key of the socket that was accepted.

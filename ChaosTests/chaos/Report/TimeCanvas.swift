@@ -9,7 +9,7 @@ struct TimeCanvas {
     private static let width = 960
 
     let times: ClosedRange<WorldTime>
-    /// Bars begin and end at multiples of so many pixels.
+    /// Bars begin and end at multiples of this many pixels.
     let cell: Int
     private var elements: [String] = []
 
@@ -92,7 +92,7 @@ struct TimeCanvas {
         rows.upperBound - Int((height * Double(rows.count)).rounded())
     }
 
-    /// A step for each bin of so many nanoseconds. Heights are 0 to 1.
+    /// A step for each `bin`, which is in nanoseconds. Heights are 0 to 1.
     mutating func area(_ heights: [Double], bin: Int64, _ rows: Range<Int>) {
         let steps = heights.enumerated().map { index, height in
             "V\(y(height, rows))H\(x(times.lowerBound.advanced(by: Int64(index + 1) * bin)))"

@@ -54,7 +54,7 @@ extension ChatState {
         }
         guard body.hasMentions, let message else { return }
         recordMentions(in: body, of: message, except: blockers, under: rules)
-        // A mention in a thread can add a read position for it, and a chat may have only so many.
+        // A mention in a thread can add a read position for it, and their number is limited.
         if message.thread != nil { limitThreads() }
         authors.record(target, by: edit.from)
     }

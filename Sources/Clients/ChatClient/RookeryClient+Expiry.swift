@@ -6,7 +6,7 @@ extension RookeryClient {
     /// the device's clock may be wrong.
     public var clusterTime: WallTime { instance.serverTime(at: DeviceSystem.now()) }
 
-    /// Lets later messages expire after so many seconds; 0 turns that off. The admins of a group
+    /// Lets later messages expire after this many seconds; 0 turns that off. The admins of a group
     /// chat may do it, and both members of a direct chat.
     public func setExpiry(of chat: ChatID, seconds: UInt32) async throws(ChatClientFailure) {
         try await changeGroup(chat, GroupEdit(settings: GroupSettings(expireSeconds: seconds)))

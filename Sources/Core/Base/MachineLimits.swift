@@ -59,8 +59,8 @@ public struct MachineLimits: Hashable, Sendable {
         MachineLimit(
             "chats.recentMessagesCount", \.recentMessagesCount, 2...1_024, of: "messages",
             since: Feature.threadReadPositions.format,
-            "So many of a chat's newest messages are always counted exactly as unread. More cost"
-                + " memory, and time in each chat list."),
+            "Unread counts are always exact for this many of a chat's newest messages. A higher"
+                + " value costs memory, and time in each chat list."),
         MachineLimit(
             "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
             since: Feature.threadReadPositions.format,

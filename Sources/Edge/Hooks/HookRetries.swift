@@ -54,7 +54,7 @@ package struct HookRetries: Sendable {
         let events: Int
         /// The most requests in flight.
         let requests: Int
-        /// After so many lanes have failed in a row, the route gets one request a second.
+        /// After this many lanes have failed in a row, the route gets one request a second.
         let strikes: Int
     }
 

@@ -25,7 +25,7 @@ enum ChatNodeCommand {
           --version          print the version and the commit
 
           --connection-threads COUNT
-                            so many threads write to clients, and as many compute TLS handshakes:
+                            this many threads write to clients, and as many compute TLS handshakes:
                             1 to 64 (default: a quarter of this node's processors, at least 1;
                             the nodes of one host divide its processors)
           --recover-coordination TERM

@@ -50,7 +50,7 @@ extension HelpTopic {
         import. account_bytes is how much a node's resident memory has grown for each account.
 
           --count N            number of accounts (1000000)
-          --memberships N      put each into so many groups of 10, and print membership_bytes (0)
+          --memberships N      put each into N groups of 10, and print membership_bytes (0)
           --connections N      calls at a time (64)
 
         """

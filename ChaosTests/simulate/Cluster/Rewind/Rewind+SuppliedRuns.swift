@@ -159,7 +159,7 @@ extension Rewind {
 
     /// Damages a different block in each node's copy of one history file. A block has the entries
     /// of one chat, so each node gets a flipped bit in a text of a different chat. Returns false if
-    /// no file has texts of so many chats.
+    /// no file has texts of that many chats.
     private mutating func damageDifferentBlocks() throws(Violation) -> Bool {
         let nodes: [Int] = cluster.members
         let disks = nodes.map { cluster.nodes[$0].disk.contents { RunName($0) != nil } }

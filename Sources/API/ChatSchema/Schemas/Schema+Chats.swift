@@ -18,7 +18,7 @@ extension Schema {
     private static let sealed: Schema = flag.noting("The group takes only ciphertext.")
     public static let expireSeconds: Schema = number(
         from: 0, through: numericCast(Limits.lifetimeSecondsMaximum)
-    ).noting("Later messages expire after so many seconds; 0 keeps them.")
+    ).noting("Later messages expire after this many seconds; 0 keeps them.")
 
     /// What an app's server may add when it creates a chat.
     private static let origin: Schema = object(

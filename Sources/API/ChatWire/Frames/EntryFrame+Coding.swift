@@ -223,7 +223,7 @@ extension JSONWriter {
     /// beginning of the text.
     mutating func shortened(_ entry: EntryFrame) {
         // Only short `data` is included. Every two bytes of it can be a JSON value, and the
-        // client's parser accepts only so many values in one answer.
+        // client's parser limits the number of values in one answer.
         guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
             return value(entry.preview())
         }

@@ -109,7 +109,7 @@ extension MembershipMachine {
             }
             for chat in told { send(.devices(chat, of: user(at: index), change), into: &effects) }
             var all = users[index].keyPackages ?? UserKeyPackages()
-            // The notices are counted, because a user may cause only so many in an hour.
+            // The notices are counted, because each user has an hourly limit for them.
             all.addNotices(told.count, at: applied.time)
             users[index].keyPackages = all.isUnused ? nil : all
         }

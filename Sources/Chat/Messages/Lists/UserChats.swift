@@ -3,8 +3,8 @@ internal import Base
 /// An index from each user to the user's chats in this group, so that a chat list need not look at
 /// other users' chats. It is derived from the chats' members, so snapshots do not contain it.
 ///
-/// Most users have few chats in a group, so many users share one array, a bucket. An array for each
-/// user would take several times the memory, and building them would take a third of a node's
+/// Most users have few chats in a group, so one array, a bucket, serves many users. An array for
+/// each user would take several times the memory, and building them would take a third of a node's
 /// start-up time.
 struct UserChats: Sendable {
     private struct Pair: Comparable, Sendable {

@@ -78,7 +78,7 @@ public struct HTTPTransfer: Sendable {
     /// The body of a POST; nil for a GET.
     public let body: [UInt8]?
     public let version: Version
-    /// The transfer ends after so many bytes of the answer's body.
+    /// The transfer ends after this many bytes of the answer's body.
     public var answerBytesMaximum = 64 << 10
     /// The body of a PUT. Other methods ignore it.
     public var source = Source.bytes([])

@@ -2,7 +2,7 @@ import ChatTypes
 import Settings
 
 /// What a code or a security notice for a user (`AccountMessage`) is about. Each kind has its own
-/// rate limits, so many messages of one kind cannot block those of another.
+/// rate limits, so a flood of one kind cannot block those of another.
 package enum NoticeKind: Hashable, Sendable {
     case passwordReset
     case emailConfirmation

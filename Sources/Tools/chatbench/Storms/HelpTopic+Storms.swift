@@ -10,7 +10,7 @@ extension HelpTopic {
         gateway.goawayPerSecondMaximum: 0.
 
           --connections N      users, each with one socket and one chat (1000)
-          --in-flight M        a client with so many unacknowledged messages writes no new one (64)
+          --in-flight M        a client with M unacknowledged messages writes no new one (64)
           --seconds S          length of the overload (60)
           --text-bytes N       length of a text (100)
           --at PLACE           home (the default), leaders, any, or numbers such as 4,5: where

@@ -13,7 +13,7 @@ struct NodeAddCommand: Command {
             .init(
                 "--ports", "PORTS",
                 help: "its peer, client and admin port (default: those of the first node)"),
-            .init(NodesPerMachine.flag, "N", help: "adds nodes until the machine has so many"),
+            .init(NodesPerMachine.flag, "N", help: "adds nodes until the machine has N"),
             .init("--directory", "DIR", help: "where their files go (default: here)"),
         ],
         details: """

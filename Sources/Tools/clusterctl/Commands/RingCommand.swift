@@ -24,7 +24,7 @@ struct RingCommand: Command {
         arcs,
         .init(
             "SHARE", .right,
-            means: "the same in per cent: about so many of all users have their home there"),
+            means: "the same in per cent: about this share of all users have their home there"),
         .init(
             "WEIGHT", .right,
             means: "shares are in proportion to it: 100, or 0 without the role gateway"

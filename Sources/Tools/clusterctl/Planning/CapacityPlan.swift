@@ -51,7 +51,7 @@ struct CapacityPlan {
         if load[.nodes] == 0 { evenOutMachines() }
     }
 
-    /// Adds nodes until all machines have equally many, if a cluster can have so many. A machine
+    /// Adds nodes until all machines have equally many, if a cluster can have that many. A machine
     /// with more nodes than the others would get more than its share of the replicas.
     private mutating func evenOutMachines() {
         let fewest = nodes
