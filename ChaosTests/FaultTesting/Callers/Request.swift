@@ -7,6 +7,8 @@ public struct Request: Sendable, CustomStringConvertible {
     public let route: APIRoute
     public let body: Bytes
     public private(set) var token: Bytes?
+    /// The header `Idempotency-Key`, which is the same in all attempts.
+    public private(set) var idempotencyKey: String?
     /// Whether the request goes to the admin port. The world then adds the admin token.
     public private(set) var isAdmin = false
 
@@ -48,8 +50,13 @@ public struct Request: Sendable, CustomStringConvertible {
         Request(.create(.direct(with: user), change: 0))
     }
 
-    public static func createGroup(with members: [UserID]) -> Request {
-        Request(.create(.group(GroupRequest(title: "group", members: members.sorted())), change: 0))
+    /// - Parameter key: the `Idempotency-Key`. Without one, each attempt may create a group, and
+    ///   the caller learns only of the last.
+    public static func createGroup(with members: [UserID], key: String? = nil) -> Request {
+        let group = GroupRequest(title: "group", members: members.sorted())
+        var request = Request(.create(.group(group), change: 0))
+        request.idempotencyKey = key
+        return request
     }
 
     /// The same request for the admin port. Use it for an operator's call that has no `AdminCall`.

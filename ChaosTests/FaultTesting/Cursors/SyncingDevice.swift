@@ -46,8 +46,10 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
 
     public mutating func run() throws(Violation) {
         for role in Role.allCases { people.append(try register("cursors-\(role.rawValue)")) }
-        for _ in 0..<Self.chatsCount {
-            let request: Request = .createGroup(with: [self[.member].user, self[.writer].user])
+        let members: [UserID] = [self[.member].user, self[.writer].user]
+        for number in 0..<Self.chatsCount {
+            // With the key, retries create no further chats. `syncToEnd` relies on their number.
+            let request: Request = .createGroup(with: members, key: "cursors-\(number)")
             let response: HTTPResponse = try call(request, as: self[.owner])
             chats.append(try decode(response, ConversationAnswer.init(decoding:)).chat)
         }

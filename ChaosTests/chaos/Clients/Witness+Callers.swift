@@ -48,9 +48,9 @@ extension Witness: CallerWorld {
     private func aim(_ request: Request, at index: Int) -> NodeRequest {
         let node = run.files.nodes[index]
         let token = request.isAdmin ? Bytes(run.files.adminToken) : request.token
-        return NodeRequest(
-            HTTPCall(request.route, body: request.body, token: token),
-            to: request.isAdmin ? node.admins : node.clients)
+        var call = HTTPCall(request.route, body: request.body, token: token)
+        call.idempotencyKey = request.idempotencyKey
+        return NodeRequest(call, to: request.isAdmin ? node.admins : node.clients)
     }
 
     /// Returns nil if the run has had to stop. A `Caller` can throw only violations, so the failure

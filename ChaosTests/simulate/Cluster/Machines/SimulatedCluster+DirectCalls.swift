@@ -14,11 +14,13 @@ struct DirectCall: Sendable {
     static func bytes(of request: Request) -> Bytes {
         let (route, body) = (request.route, request.body)
         let token = request.isAdmin ? ClusterBlueprint.adminToken : request.token?.text
+        let authorization: String = token.map { "Authorization: Bearer \($0)\r\n" } ?? ""
+        let key: String = request.idempotencyKey.map { "Idempotency-Key: \($0)\r\n" } ?? ""
         var writer = ByteWriter()
         writer.writeRaw(
             Bytes(
                 "\(route.method) \(route.target.text ?? "") HTTP/1.1\r\nHost: simulated\r\n"
-                    + (token.map { "Authorization: Bearer \($0)\r\n" } ?? "")
+                    + authorization + key
                     + "Content-Type: application/json\r\nContent-Length: \(body.count)\r\n"
                     + "Connection: close\r\n\r\n"))
         writer.writeRaw(body)
