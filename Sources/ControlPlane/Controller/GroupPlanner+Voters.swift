@@ -79,10 +79,13 @@ extension GroupPlanner {
     }
 
     /// Whether this is a group of a new cluster that has had no leader yet. Its voters must not be
-    /// replaced: a lost voter may have created the group just before it went away, and other voters
-    /// would create it again, with another first log entry. This cannot happen to the coordination
-    /// group, which exists if a controller runs, or to a successor, which begins with its parent's
-    /// state.
+    /// replaced: a voter may be creating the group right now, or may have done so just before it
+    /// went away. The new voters would create it again, with another first log entry. For example,
+    /// n3 creates it with n1 and n4, and its substitute n2 does the same. Then n3 and n4 can elect
+    /// one leader, and n1 and n2 another.
+    ///
+    /// This cannot happen to the coordination group, which exists if a controller runs, or to a
+    /// successor, which begins with its parent's state.
     private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
         tables.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
@@ -142,6 +145,9 @@ extension GroupPlanner {
     /// a node at a time, since that may free enough space. The move may put more of the group's
     /// voters into one zone or onto one host only if the disk is full, because the voter is useless
     /// there. `free` are the groups that may begin a move.
+    ///
+    /// A group that has had no leader yet stays, although it cannot be created while the node
+    /// declines its replica. The node may have space again before the controller learns of that.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {
@@ -153,7 +159,7 @@ extension GroupPlanner {
             }
             let held = free.filter {
                 $0 != GroupNumbers.coordination && groups[$0]?.parent == nil
-                    && assigned($0).contains(node)
+                    && assigned($0).contains(node) && !mayBeUncreated($0)
             }
             return held.sorted { (bytes($1), $0) < (bytes($0), $1) }.firstResult { group in
                 let receivers = preferredReceivers(for: group).filter(budget.isFree)

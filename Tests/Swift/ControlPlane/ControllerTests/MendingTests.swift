@@ -173,6 +173,22 @@ struct WayBackTests {
         #expect(world.voters(100) == (isAway ? [2, 3, 4] : [1, 2, 3]))
     }
 
+    /// The node may have space again and create the group, while its substitute does the same.
+    @Test(
+        "a voter with a low disk stays until its group has had a leader",
+        arguments: [false, true])
+    func lowDiskInUncreatedGroup(isFull: Bool) {
+        var world = World(nodes: 1...3, groups: [0, 1, 100])
+        for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
+        world.run(for: .seconds(1))
+        world.report(NodeSpace(freeBytes: 0, roomBytes: 0, isFull: isFull), on: 1)
+        world.markLowDisk(on: 1)
+        world.run(for: .seconds(60))
+        for id: UInt32 in [1, 100] { #expect(world.voters(id) == [1, 2, 3]) }
+        world.follow(seconds: 15)
+        for id: UInt32 in [1, 100] { #expect(world.voters(id) == [2, 3, 4]) }
+    }
+
     @Test("only repairs make a repair wait")
     func repairFirst() throws {
         var world = World.still(movingMaximum: 1)
