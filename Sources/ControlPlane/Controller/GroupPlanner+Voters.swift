@@ -86,7 +86,7 @@ extension GroupPlanner {
     ///
     /// This cannot happen to the coordination group, which exists if a controller runs, or to a
     /// successor, which begins with its parent's state.
-    private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
+    func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
         tables.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
@@ -112,15 +112,17 @@ extension GroupPlanner {
     /// has enough voters without it.
     ///
     /// A running voter stays until the group has had a leader, because it may be creating the group
-    /// right now. An absent voter is replaced even before that, because removing its node is how an
-    /// operator ends the group's wait for it.
+    /// right now. An absent voter whose node is being removed is replaced even before that, because
+    /// that is how an operator ends the group's wait for it. This is safe if the node stays down.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
         let leaving = assigned(group).filter {
             tables.isLeaving($0)
                 || tables.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
-        let away = leaving.first { !watch.isPresent($0) }
-        guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
+        let away = leaving.filter { !watch.isPresent($0) }
+        let candidates: [NodeID] =
+            mayBeUncreated(group) ? away.filter { tables.isLeaving($0) } : away + leaving
+        guard let node = candidates.first else { return nil }
         return dropping(node, from: group)
             ?? newcomer(to: group, replacing: node, within: budget).flatMap {
                 change((group, node, $0))
@@ -146,8 +148,9 @@ extension GroupPlanner {
     /// voters into one zone or onto one host only if the disk is full, because the voter is useless
     /// there. `free` are the groups that may begin a move.
     ///
-    /// A group that has had no leader yet stays, although it cannot be created while the node
-    /// declines its replica. The node may have space again before the controller learns of that.
+    /// A group that has had no leader yet keeps its voters, although a node with a low disk creates
+    /// no replica and so holds the group up. That node may have space again, and create the group,
+    /// before the controller learns of it.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {

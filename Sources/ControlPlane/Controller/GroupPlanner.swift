@@ -101,6 +101,9 @@ struct GroupPlanner {
 
     // MARK: Leaders
 
+    /// A group that has had no leader yet keeps its preferred leader, because that node creates the
+    /// group. Two creators could record different replica ids for a voter whose disk is wiped
+    /// meanwhile. Another creator would be no quicker, since it needs an answer from every voter.
     private func leader() -> ControllerChange? {
         let unable = groups.values.map(\.preferredLeader).filter {
             watch.isAway($0, for: settings.leaderGrace, at: now) || tables.state(of: $0) != .active
@@ -111,7 +114,7 @@ struct GroupPlanner {
         let stopping = watch.draining(for: settings.leaderGrace, at: now)
         let better = moves.betterLeader(
             able: Set(tables.members.keys.filter(isUsable)), unable: stopping.union(unable),
-            among: settled)
+            among: settled.filter { !mayBeUncreated($0) })
         return better.map {
             let leader = $0.assignment.preferredLeader
             return change($0, .leader($0.group, leader), given: leader)

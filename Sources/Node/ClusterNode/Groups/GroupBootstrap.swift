@@ -32,13 +32,21 @@ enum GroupBootstrap {
     /// Only an unfenced node decides this, because it has read everything that was in the tree when
     /// it registered. Successors are never created here, because they come from their parent's
     /// state. Nor is an initial group created again after its split (`group.isOutgrown`).
+    ///
+    /// A replica probes the other voters until all have answered, which can take long. So a node
+    /// that may no longer create the group withdraws the replica's permission. Otherwise a node
+    /// that is cut off could create the group after the controller has replaced it.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
-        guard group.node.isRunning, !group.node.isFenced,
-            !GroupNumbers.isSuccessor(group.id),
-            group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
-            !group.isOutgrown,
+        guard !GroupNumbers.isSuccessor(group.id), group.id != GroupNumbers.coordination else {
+            return []
+        }
+        guard group.node.isRunning, !group.node.isFenced, group.writtenVoters == nil,
+            !group.wasRemoved, !group.isOutgrown,
             let assignment = group.assignment, assignment.voters.contains(group.node.id)
-        else { return [] }
+        else {
+            guard group.raft?.isPassive == true else { return [] }
+            return [.drive(group.id, .bootstrapAllowed(by: []))]
+        }
         guard group.raft != nil else { return [.createReplica(group.id)] }
         return [.drive(group.id, .bootstrapAllowed(by: assignment.initialVoters))]
     }

@@ -85,6 +85,7 @@ import ZooKeeperWire
         var world = World(groups: [100])
         for id in 1...3 as ClosedRange<UInt16> { world.start(id) }
         world.run(for: .seconds(60))
+        world.follow(seconds: 1)
         world.stop(world.tree.group(100)?.preferredLeader.rawValue ?? 0)
         // The ring's change is made first, and long before the group's.
         if path != RookeryPaths.ring { world.run(for: .seconds(5)) }

@@ -173,6 +173,35 @@ struct WayBackTests {
         #expect(world.voters(100) == (isAway ? [2, 3, 4] : [1, 2, 3]))
     }
 
+    @Test("an absent voter without the storage role stays until its group has had a leader")
+    func roleInUncreatedGroup() throws {
+        var world = World(nodes: 1...3, groups: [0, 1, 100])
+        for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
+        world.run(for: .seconds(1))
+        world.stop(1)
+        var record = try #require(world.tree.record(1))
+        record.roles = [.gateway]
+        world.set(RookeryPaths.record(of: NodeID(1)), record.encoded())
+        world.run(for: .seconds(60))
+        #expect(world.voters(100) == [1, 2, 3])
+        world.follow(seconds: 15)
+        #expect(world.voters(100) == [2, 3, 4])
+    }
+
+    /// The preferred leader creates the group, so another one would be a second creator.
+    @Test("a group keeps its preferred leader until it has had a leader")
+    func leaderOfUncreatedGroup() throws {
+        var world = World(nodes: 1...3, groups: [0, 1, 100])
+        for id in 1...3 as ClosedRange<UInt16> { world.start(id) }
+        world.run(for: .seconds(1))
+        let creator: NodeID = try #require(world.tree.group(100)).preferredLeader
+        world.stop(creator.rawValue)
+        world.run(for: .seconds(60))
+        #expect(world.tree.group(100)?.preferredLeader == creator)
+        world.follow(seconds: 10)
+        #expect(world.tree.group(100)?.preferredLeader != creator)
+    }
+
     /// The node may have space again and create the group, while its substitute does the same.
     @Test(
         "a voter with a low disk stays until its group has had a leader",

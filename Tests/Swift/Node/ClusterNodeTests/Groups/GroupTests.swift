@@ -77,6 +77,28 @@ struct GroupTests {
         #expect(isLedAgain)
     }
 
+    /// The controller may replace a fenced node, and the substitute then creates the group too.
+    @Test("is not bootstrapped by a node that was fenced while it waited for the other voters")
+    func fencedCreator() throws {
+        var cluster = try Cluster(3)
+        cluster.heldGroups = [Self.group]
+        let isProbing: Bool = cluster.run {
+            $0.nodes[0].instance?.consensus(of: Self.group)?.awaitedInitialVoters.count == 2
+        }
+        try #require(isProbing)
+        cluster.pass(.seconds(1))
+        cluster.heldGroups.insert(GroupNumbers.coordination)
+        let isFenced: Bool = cluster.run { $0.nodes[0].instance?.isFenced == true }
+        try #require(isFenced)
+        cluster.heldGroups.remove(Self.group)
+        cluster.pass(.seconds(1))
+        let isPassive: Bool? = cluster.nodes[0].instance?.consensus(of: Self.group)?.isPassive
+        #expect(isPassive == true)
+        cluster.heldGroups = []
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+    }
+
     @Test("moves to other nodes while it serves", .needsOptimizer)
     func moves() throws {
         var cluster = try five()
