@@ -54,8 +54,8 @@ public struct NotificationsAreRight {
     /// How long the removal of a token that its push service has called invalid may take without
     /// faults.
     private static let removalTime = Nanoseconds.second
-    /// The tolerance for the end of a pause. A node's clock may run fast by 0.05 %, and
-    /// `Retry-After` lasts a few seconds.
+    /// The tolerance for the end of a pause. If a node reads an answer at the very moment of its
+    /// arrival, `heard` is its next turn, and its clock may have run fast in between.
     private static let clockError = 10 * Nanoseconds.millisecond
 
     private let calmSince: WorldTime?
@@ -223,6 +223,8 @@ public struct NotificationsAreRight {
         }
     }
 
+    /// Checks that nodes obey `Retry-After`. A node can measure the wait only with its own clock,
+    /// so it may send earlier by as much as that clock has gained meanwhile.
     private mutating func checkPauses(in calls: [ReceiverCall]) {
         for (index, call) in calls.enumerated() {
             guard let end = call.retryAt, let heard = call.heard else { continue }
@@ -231,7 +233,8 @@ public struct NotificationsAreRight {
             }
             guard let next else { continue }
             count(.pause)
-            guard next.sent.advanced(by: Self.clockError) < end else { continue }
+            let gain = next.clockLeadWhenSent - call.clockLeadWhenHeard
+            guard next.sent.advanced(by: gain + Self.clockError) < end else { continue }
             report(
                 "at \(heard) \(call.receiver.rawValue) told n\(call.caller.node + 1) to wait until"
                     + " \(end), but it sends at \(next.sent)")

@@ -72,6 +72,10 @@ public struct ReceiverCall: Sendable {
     /// When the node processed the answer with `Retry-After`. A paused node does so long after the
     /// answer has arrived.
     public var heard: WorldTime?
+    /// How far the node's monotonic clock was ahead of the world's time when the node sent the
+    /// request, and at `heard`, in nanoseconds.
+    public var clockLeadWhenSent: Int64 = 0
+    public var clockLeadWhenHeard: Int64 = 0
 
     public init(
         _ notices: [Notice], from caller: Caller, to receiver: Receiver,

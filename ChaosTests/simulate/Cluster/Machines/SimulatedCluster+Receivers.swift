@@ -48,6 +48,11 @@ extension SimulatedCluster {
         ReceiverCall.Caller(node: node, processNumber: nodes[node].processNumber)
     }
 
+    /// How far the node's monotonic clock is ahead of the world's time, in nanoseconds.
+    func clockLead(of node: Int) -> Int64 {
+        nodes[node].clock.monotonic(at: now).nanoseconds - now.nanoseconds
+    }
+
     private mutating func post(_ body: Bytes, from node: Int) -> (WorkResult, at: WorldTime) {
         transcript.mix(XXH64.hash(body), 0x400C)
         let events: [JSONValue]
@@ -63,7 +68,7 @@ extension SimulatedCluster {
         }
         let (reaction, end) = receivers.answer(
             events.compactMap(ReceiverCall.Notice.init(event:)), isAlone: events.count == 1,
-            from: caller(node), to: .hook, at: now)
+            from: caller(node), to: .hook, at: now, clockLead: clockLead(of: node))
         if reaction.outcome == .delivered { hook.record.accept(events) }
         if plan.hasPhones, reaction.outcome == .delivered { phones.record(events, at: now) }
         if plan.hasDeletions {
@@ -84,7 +89,8 @@ extension SimulatedCluster {
         }
         transcript.mix(XXH64.hash(Bytes(push.token)), UInt64(truncatingIfNeeded: notice.seq))
         let (reaction, end) = receivers.answer(
-            [notice], isAlone: true, from: caller(node), to: receiver, at: now)
+            [notice], isAlone: true, from: caller(node), to: receiver, at: now,
+            clockLead: clockLead(of: node))
         if case .message(let message) = push.content, reaction.outcome != .failed {
             hook.record.accept(notificationOf: message.seq, in: message.chat, for: push.user)
         }

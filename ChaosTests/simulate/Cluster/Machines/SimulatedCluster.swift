@@ -300,7 +300,9 @@ public struct SimulatedCluster: Sendable {
             takeLimitedTurn(node, inbox, at: moment, into: &output)
         }
         observe(node)
-        if plan.hasPush { receivers.recordTurn(of: caller(node), at: now) }
+        if plan.hasPush {
+            receivers.recordTurn(of: caller(node), at: now, clockLead: clockLead(of: node))
+        }
         inbox.removeAll(keepingCapacity: true)
         if nodes[node].inbox.isEmpty { nodes[node].inbox = inbox }
         perform(output, node)

@@ -70,10 +70,12 @@ struct SimulatedReceivers: Sendable {
 
     /// Returns the receiver's reaction to a request, and the time at which the node gets it.
     ///
-    /// - Parameter isAlone: whether the request has only one event.
+    /// - Parameters:
+    ///   - isAlone: whether the request has only one event.
+    ///   - clockLead: how far the node's monotonic clock is ahead of `now`, in nanoseconds.
     mutating func answer(
         _ notices: [ReceiverCall.Notice], isAlone: Bool, from caller: ReceiverCall.Caller,
-        to receiver: Receiver, at now: WorldTime
+        to receiver: Receiver, at now: WorldTime, clockLead: Int64
     ) -> (reaction: Reaction, at: WorldTime) {
         if hasPush, receiver == .hook, isAlone, !notices.isEmpty, goneUntil == nil,
             random.chance(0.3)
@@ -85,6 +87,7 @@ struct SimulatedReceivers: Sendable {
         guard hasPush else { return (reaction, end) }
         let outcome = reaction.outcome == .dead && !isAlone ? .failed : reaction.outcome
         var call = ReceiverCall(notices, from: caller, to: receiver, times: now...end, outcome)
+        call.clockLeadWhenSent = clockLead
         if case .isOverloaded(let seconds) = reaction, seconds > 0 {
             call.retryAt = end.advanced(by: seconds * Nanoseconds.second)
             unheard.append(calls.count)
@@ -94,10 +97,11 @@ struct SimulatedReceivers: Sendable {
     }
 
     /// Records that the node has taken a turn, in which it has read all answers that had arrived.
-    mutating func recordTurn(of caller: ReceiverCall.Caller, at now: WorldTime) {
+    mutating func recordTurn(of caller: ReceiverCall.Caller, at now: WorldTime, clockLead: Int64) {
         for index in unheard
         where calls[index].caller == caller && calls[index].times.upperBound < now {
             calls[index].heard = now
+            calls[index].clockLeadWhenHeard = clockLead
             unheard.removeAll { $0 == index }
         }
     }

@@ -13,6 +13,7 @@ private struct Run: Sendable {
     private var calls: [ReceiverCall] = []
     private var now = WorldTime.start
     private var calmSince: WorldTime?
+    private var clockLead: Int64 = 0
 
     init(hasGroup: Bool = true) {
         record.users = [.anna: "1", .ben: "2", .cleo: "3", .dan: "4"]
@@ -33,6 +34,13 @@ private struct Run: Sendable {
     func wait(seconds: Int64) -> Run {
         var run = self
         run.now = now.advanced(by: seconds * Nanoseconds.second)
+        return run
+    }
+
+    /// Lets the node's clock get further ahead of the world's time.
+    func gain(seconds: Int64) -> Run {
+        var run = self
+        run.clockLead += seconds * Nanoseconds.second
         return run
     }
 
@@ -91,6 +99,7 @@ private struct Run: Sendable {
             var call = ReceiverCall(notices, from: caller, to: receiver, times: times, outcome)
             call.retryAt = pause.map { run.wait(seconds: $0.seconds).now }
             call.heard = pause.map { run.wait(seconds: $0.heardAfter).now }
+            (call.clockLeadWhenSent, call.clockLeadWhenHeard) = (run.clockLead, run.clockLead)
             run.calls.append(call)
         }
     }
@@ -235,6 +244,14 @@ private let forbidden: [Pair] = [
         "a node that is paused", "to wait",
         good: Run().call(to: .fcm, .failed, pause: (seconds: 5, heardAfter: 2)).call(to: .fcm),
         spoiled: told.call(to: .fcm)),
+    Pair(
+        "a clock that runs fast", "to wait", good: told.gain(seconds: 3).call(to: .fcm),
+        spoiled: told.gain(seconds: 2).call(to: .fcm)),
+    Pair(
+        "a clock that ran fast before the wait", "to wait",
+        good: told.gain(seconds: 3).call(to: .fcm),
+        spoiled: Run().gain(seconds: 3).call(to: .fcm, .failed, pause: (seconds: 5, heardAfter: 0))
+            .call(to: .fcm)),
 ]
 
 @Suite struct NotificationsAreRightTests {
