@@ -86,6 +86,10 @@ public struct VirtualNetwork: Sendable {
         }
     }
 
+    /// The longest round trip that the distance between two nodes causes, in nanoseconds. It is 0
+    /// in a plan without `regions`.
+    var longestRoundTrip: Int64 { 2 * (paths.map(\.distance).max() ?? 0) }
+
     /// Sets the process that listens on a node's ports, or nil for none.
     public mutating func setListening(node: Int, processNumber: UInt32?) {
         listening[node] = processNumber

@@ -178,11 +178,18 @@ extension Phones {
         return counted
     }
 
+    /// How long before a push its total may have been counted. A near message group counts at once,
+    /// but the push waits for the farthest one. That takes a round trip to the group's leader, and
+    /// another in which a quorum confirms the read.
+    private var totalAgeMaximum: Int64 {
+        Self.overtakingTime + 2 * cluster.network.longestRoundTrip
+    }
+
     /// The bounds of the user's badge. It is the unread total, but may lack what has come since the
-    /// last push. Nil if a fault since that push may have lost a silent update.
+    /// total of the last push was counted. Nil if a fault since then may have lost a silent update.
     private func badgeBounds(of user: Int, counting counted: [Int]) -> CountBounds? {
         guard let last = pushes(for: user).last, last.badge != nil else { return nil }
-        let countedAt = last.time.advanced(by: -Self.overtakingTime)
+        let countedAt = last.time.advanced(by: -totalAgeMaximum)
         guard countedAt > disturbedAt else { return nil }
         var bounds = CountBounds()
         for chat in counted {
