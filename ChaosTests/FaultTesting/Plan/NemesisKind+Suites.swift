@@ -10,7 +10,7 @@ extension NemesisKind {
         .logInWithoutQuorum: "clients log in again while two voters of a message group are down",
         .crashTwice: "a node is killed while it saves a snapshot, and loses power as it recovers",
         .secondProcess: "a second machine runs with the id of a node, mostly on a copy of its disk",
-        .backUp: "a node's data directory is copied, and put back at the end of the run",
+        .backUp: "the data directory of node `on` is copied, and put back at the end of the run",
         .readsHang: "for 40 s, a leader's reads of history files and attachments do not return",
         .filesHang: "for 40 s, a leader's writes of history, attachments and snapshots hang",
         .logHangs: "for 40 s, a leader's writes to its write-ahead log hang",

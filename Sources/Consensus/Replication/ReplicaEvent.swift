@@ -49,7 +49,8 @@ public enum ReplicaEvent: Sendable {
     case recoveryOrdered(in: Era)
     /// Another replica has recovered the group.
     case groupRecovered(in: Era)
-    /// No node is known to have data of the group: these nodes may create it.
+    /// No node is known to have data of the group: these nodes may create it. An empty list
+    /// withdraws the permission.
     case bootstrapAllowed(by: [NodeID])
     /// The node is about to stop. A snapshot saves the next start from applying a long log.
     case stopBegan

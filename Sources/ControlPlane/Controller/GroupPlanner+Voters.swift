@@ -115,14 +115,15 @@ extension GroupPlanner {
     /// right now. An absent voter whose node is being removed is replaced even before that, because
     /// that is how an operator ends the group's wait for it. This is safe if the node stays down.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
-        let leaving = assigned(group).filter {
+        let unwanted = assigned(group).filter {
             tables.isLeaving($0)
                 || tables.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
-        let away = leaving.filter { !watch.isPresent($0) }
-        let candidates: [NodeID] =
-            mayBeUncreated(group) ? away.filter { tables.isLeaving($0) } : away + leaving
-        guard let node = candidates.first else { return nil }
+        let away = unwanted.filter { !watch.isPresent($0) }
+        let node: NodeID? =
+            mayBeUncreated(group)
+            ? away.first(where: tables.isLeaving) : away.first ?? unwanted.first
+        guard let node else { return nil }
         return dropping(node, from: group)
             ?? newcomer(to: group, replacing: node, within: budget).flatMap {
                 change((group, node, $0))

@@ -102,8 +102,9 @@ struct GroupPlanner {
     // MARK: Leaders
 
     /// A group that has had no leader yet keeps its preferred leader, because that node creates the
-    /// group. Two creators could record different replica ids for a voter whose disk is wiped
-    /// meanwhile. Another creator would be no quicker, since it needs an answer from every voter.
+    /// group. Two creators could write different first log entries, because a voter whose disk is
+    /// wiped meanwhile answers them with different replica ids. Another creator would be no
+    /// quicker, since it needs an answer from every voter.
     private func leader() -> ControllerChange? {
         let unable = groups.values.map(\.preferredLeader).filter {
             watch.isAway($0, for: settings.leaderGrace, at: now) || tables.state(of: $0) != .active
