@@ -1,5 +1,6 @@
 import Base
 import Placement
+import Raft
 import Replication
 import Settings
 
