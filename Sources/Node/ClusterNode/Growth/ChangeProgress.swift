@@ -55,13 +55,7 @@ struct ChangeProgress: Sendable {
         else { return [] }
         // Whether some node lacks a file that it could not get from any other node.
         let isLost = tables.nodes.contains { facts.has(RookeryPaths.lostHistory(of: $0.id)) }
-        guard isLost else {
-            guard facts.answers(node) else { return [] }
-            let own = facts.report(of: node)?.health?.symptoms ?? []
-            return own.contains { $0.code == ProblemCode.diskStalled.rawValue }
-                ? ["its disk hangs, so it cannot delete its history files: stop the node"]
-                : ["the leaders verify their copies of its history"]
-        }
+        guard isLost else { return facts.answers(node) ? [handover(by: node)] : [] }
         let symptoms = (facts.reports ?? []).flatMap { $0.health?.symptoms ?? [] }
         let files = symptoms.filter { $0.code == ProblemCode.historyUnreadable.rawValue }.compactMap
         { symptom in
@@ -72,6 +66,26 @@ struct ChangeProgress: Sendable {
             "it may have the last copy of \(named): let it run until the others have that, or"
                 + " use \"clusterctl node remove \(node.digits) --accept-loss\""
         ]
+    }
+
+    /// The sentence for a running node that has yet to report that its history files are deleted.
+    ///
+    /// A fenced node cannot report that, because it writes no `BalanceMarks`. It may stay
+    /// registered all the same, and the controller then goes on waiting for it. A full disk fences
+    /// a node once the log's reserve is used up.
+    private func handover(by node: NodeID) -> String {
+        if facts.isDiskHanging(on: node) {
+            return "its disk hangs, so it cannot delete its history files: stop the node"
+        }
+        if facts.isDiskFull(on: node) {
+            return "its disk is full, so it may be unable to finish handing its history files over:"
+                + " make room on the disk"
+        }
+        if facts.report(of: node)?.node.isFencedAgain == true {
+            return "it is fenced, so it cannot finish handing its history files over:"
+                + " see \"clusterctl problems\""
+        }
+        return "the leaders verify their copies of its history"
     }
 
     /// The sentences about the arcs of the ring and the leaderships that the node still has to give
@@ -112,10 +126,7 @@ struct ChangeProgress: Sendable {
             return "\(node) is \(facts.state(of: node).rawValue)"
         }
         if facts.isDiskLow(on: node) { return "the disk of \(node) is low" }
-        let symptoms = facts.report(of: node)?.health?.symptoms ?? []
-        if symptoms.contains(where: { $0.code == ProblemCode.diskStalled.rawValue }) {
-            return "the disk of \(node) hangs"
-        }
+        if facts.isDiskHanging(on: node) { return "the disk of \(node) hangs" }
         let isAvoided = tables.assignments[group]?.avoided.contains(node) == true
         return facts.lackOfRoom(on: node, for: group)
             ?? (isAvoided ? "a move to \(node) was taken back in the last ten minutes" : nil)

@@ -29,8 +29,10 @@ struct GrowthFacts: Sendable {
     private let tree: CoordinationMachine?
     /// The leaders to which this node sends its requests.
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
+    /// The nodes that have told this node of a stalled write to their log.
+    private let hangingNodes: [NodeID]
 
-    /// - Parameter reports: without them, nothing is known of replicas and disks.
+    /// - Parameter reports: without them, nothing is known of replicas, and little of disks.
     init(of node: borrowing NodeInstance, reports: [StatusReport]? = nil) {
         self.node = node.plan.node
         isFenced = node.isFenced
@@ -38,6 +40,7 @@ struct GrowthFacts: Sendable {
         knownRoster = node.roster.read { $0.known }
         alive = node.replicas.registrations?.keys ?? []
         latestRevision = node.replicas.latestRevision
+        hangingNodes = node.peers.delays.table.hangingNodes
         self.reports = reports
         var leaders = SortedMap<ReplicaGroupID, NodeID>()
         for group in tables.groups { leaders[group.id] = node.router.leader(of: group.id) }
@@ -69,6 +72,16 @@ struct GrowthFacts: Sendable {
 
     func isDiskLow(on node: NodeID) -> Bool {
         report(of: node)?.holdings?.isDiskLow ?? tree?.has(RookeryPaths.lowDisk(of: node)) ?? false
+    }
+
+    func isDiskFull(on node: NodeID) -> Bool {
+        if let disk = report(of: node)?.node.disk { return disk == .full }
+        return tree?.space(of: node)?.isFull == true
+    }
+
+    func isDiskHanging(on node: NodeID) -> Bool {
+        guard let health = report(of: node)?.health else { return hangingNodes.contains(node) }
+        return health.symptoms.contains { $0.code == ProblemCode.diskStalled.rawValue }
     }
 
     /// A sentence if the node's disk has no room for a replica of the group, counting the replicas

@@ -10,6 +10,7 @@ import Raft
 import Settings
 import TestSupport
 import Testing
+import ZooKeeperWire
 
 @Suite("History on disk")
 struct HistoryTests {
@@ -262,6 +263,38 @@ struct HistoryTests {
         #expect(waitsFor.contains { $0.hasSuffix("stop the node") }, "\(waitsFor)")
         story.cluster.kill(2)
         #expect(try row(after: 20).state == .gone)
+    }
+
+    @Test(.needsOptimizer)
+    func `on a full disk delays a removal until there is room, as advised`() throws {
+        var story = try Story(nodes: 4)
+        for node in 0..<4 {
+            story.cluster.nodes[node].instance?.beginMonitoring(pages: [], replicasCount: 3)
+        }
+        story.cluster.tell(2, .diskMeasured(DiskSpace(freeBytes: 0, totalBytes: 1 << 30)))
+        story.cluster.pass(.seconds(2))
+        // Only the coordination group's entries can use up the log's reserve.
+        var client = try story.cluster.coordinationClient(at: 0)
+        let data = Bytes(String(repeating: "x", count: 3_000))
+        for number in 0..<80 {
+            let path = ZnodePath(Bytes("/filler-\(number)"))
+            let create = CreateRequest(path: path, data: data, mode: .persistent)
+            _ = try story.cluster.reply(to: .create(create), for: &client)
+        }
+        story.cluster.pass(.seconds(5))
+        #expect(story.cluster.nodes[2].instance?.isFenced == true)
+
+        let removal = AdminRoutes.changeNode(NodeID(3), NodeChange(.remove))
+        #expect(try story.cluster.ask(removal, at: 0).status == 200)
+        func row(after seconds: Int) throws -> RosterNode {
+            story.cluster.pass(.seconds(seconds))
+            let answer = try story.cluster.ask(AdminRoutes.progress(), at: 0)
+            return try #require(try RosterStatus.decode(answer.body)[NodeID(3)])
+        }
+        let waitsFor = try row(after: 60).waitsFor
+        #expect(waitsFor.contains { $0.hasSuffix("make room on the disk") }, "\(waitsFor)")
+        story.cluster.tell(2, .diskMeasured(DiskSpace(freeBytes: 1 << 29, totalBytes: 1 << 30)))
+        #expect(try row(after: 30).state == .gone)
     }
 
     @Test func `keeps a damaged snapshot until the node is a voter again`() throws {
