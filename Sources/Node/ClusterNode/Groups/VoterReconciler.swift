@@ -19,17 +19,17 @@ package struct VoterReconciler: Sendable {
         /// tree has applied one.
         var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
-        /// The targets of cancelled moves, as the assignment listed them last.
-        private var avoided: [NodeID] = []
+        /// The targets that the assignment has dropped, as it listed them last.
+        private var dropped: [NodeID] = []
 
         init(in term: Term) { self.term = term }
 
-        /// Adds the targets of cancelled moves, which an earlier leader may have made learners.
+        /// Adds the dropped targets, which an earlier leader may have made learners.
         /// Each is added only once in a term, so that it stays if an operator then adds it as a
         /// learner.
-        mutating func record(avoided: [NodeID]) {
-            nodes.formUnion(avoided.filter { !self.avoided.contains($0) })
-            self.avoided = avoided
+        mutating func record(dropped: [NodeID]) {
+            nodes.formUnion(dropped.filter { !self.dropped.contains($0) })
+            self.dropped = dropped
         }
     }
 
@@ -62,7 +62,15 @@ package struct VoterReconciler: Sendable {
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
         if newcomers[group.id]?.term != raft.term { newcomers[group.id] = Newcomers(in: raft.term) }
         if !group.isCoordinationGroup {
-            newcomers[group.id]?.record(avoided: group.assignment?.avoided ?? [])
+            newcomers[group.id]?.record(dropped: Self.droppedTargets(of: group))
+        }
+        // Remove a dropped target's learner before the confirmation takes it out of `formerVoters`.
+        // After that, the next leader could not tell it from a learner that an operator has added.
+        let former: [NodeID] = group.assignment?.formerVoters ?? []
+        let targets: Set<NodeID> = newcomers[group.id]?.nodes ?? []
+        for node in raft.configuration.learners.map(\.node)
+        where former.contains(node) && targets.contains(node) && !voters.contains(node) {
+            return [.change(group.id, .remove(node))]
         }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             let gone = raft.configuration.learners.first {
@@ -112,6 +120,20 @@ package struct VoterReconciler: Sendable {
         var next = current.led(by: current.preferredLeader)
         next.formerVoters = current.formerVoters.filter(voters.contains)
         return .confirm(next, voters: voters, of: group.id)
+    }
+
+    /// The nodes that were to become voters, and that the assignment no longer wants. `avoided` has
+    /// only those whose move failed. `formerVoters` also has the others, such as a target that a
+    /// lower `replicas` has made needless.
+    ///
+    /// But `formerVoters` also lists a voter that an operator has demoted, which must stay a
+    /// learner. So a node in that list does not count if it is reported as a voter, or if an
+    /// operator wrote this assignment.
+    private static func droppedTargets(of group: GroupFacts) -> [NodeID] {
+        guard let assignment = group.assignment else { return [] }
+        guard assignment.orderedEpoch != assignment.epoch else { return assignment.avoided }
+        let reported: [NodeID] = group.writtenVoters ?? []
+        return assignment.avoided + assignment.formerVoters.filter { !reported.contains($0) }
     }
 
     /// Whether a learner must be removed because its node leaves the cluster. A message group

@@ -142,6 +142,46 @@ struct OutdatedTablesTests {
         #expect(try cluster.configuration(of: Self.group).learners.map(\.node) == [NodeID(5)])
     }
 
+    /// The group grows to five voters, but both new nodes die as learners. The controller then
+    /// drops one of them, and the leader changes while the group still waits for the other.
+    @Test("a target that fewer replicas make needless does not stay a learner", .needsOptimizer)
+    func needlessTarget() throws {
+        var cluster = try cluster(5) { $0.settings.controller.leaderGrace = .seconds(120) }
+        cluster.withheldGroups = [3: Self.group, 4: Self.group]
+        let five = SettingsStatus.Setting(key: "replicas", value: 5)
+        try give(AdminRoutes.changeSetting(five), &cluster)
+        var dead: [Int] = []
+        for count in 1...2 {
+            let hasLearner = cluster.run {
+                $0.nodes[0].instance?.consensus(of: Self.group)?.configuration.learners.count
+                    == count
+            }
+            try #require(hasLearner)
+            cluster.pass(.seconds(2))
+            for learner in try cluster.configuration(of: Self.group).learners {
+                let node = Int(learner.node.rawValue) - 1
+                if dead.contains(node) { continue }
+                cluster.kill(node)
+                dead.append(node)
+            }
+        }
+        let four = SettingsStatus.Setting(key: "replicas", value: 4)
+        try give(AdminRoutes.changeSetting(four), &cluster)
+        let isDropped = cluster.run {
+            $0.nodes[0].instance?.assignment(of: Self.group)?.voters.count == 4
+        }
+        try #require(isDropped)
+        cluster.pass(.seconds(3))
+        let successor: UInt16 = cluster.leader(of: Self.group) == 1 ? 3 : 2
+        #expect(try cluster.change(Self.group, .transfer, successor) == "done")
+
+        cluster.withheldGroups = [:]
+        for node in dead { try cluster.start(node) }
+        cluster.pass(.seconds(15))
+        #expect(try cluster.voters(of: Self.group).count == 4)
+        #expect(try cluster.configuration(of: Self.group).learners == [])
+    }
+
     @Test("a new leader whose tree lags does not undo the last change", .needsOptimizer)
     func laggingLeader() throws {
         var cluster = try cluster(4)
