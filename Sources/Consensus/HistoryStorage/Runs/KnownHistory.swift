@@ -60,6 +60,15 @@ public struct KnownHistory: Sendable {
         return name.reach <= flush.number ? .belongs : .ahead
     }
 
+    /// Whether the stamps prove that the file belongs to this history. `verdict(on:)` asks less: it
+    /// also accepts a file from before format 7, for which there is no stamp to compare.
+    func proves(_ name: RunName) -> Bool {
+        guard let stamps, stamps[name.reach] != nil, name.generation <= name.reach else {
+            return false
+        }
+        return verdict(on: name) == .belongs
+    }
+
     /// Whether the group has made this flush, as far as is known.
     public func includes(_ other: HistoryFlush) -> Bool {
         other.lineage == flush.lineage && other.number <= flush.number

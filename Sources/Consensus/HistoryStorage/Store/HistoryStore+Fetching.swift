@@ -417,7 +417,7 @@ extension HistoryStore {
             unreachable("\(fetching.group) has fetched nothing")
         }
         groups.update(fetching.group) {
-            $0.runs.add(download.run, isConfirmed: download.isConfirmed)
+            $0.runs.addFetched(download.run, isConfirmed: download.isConfirmed)
         }
         listUnderAncestor(download.run, fetchedBy: fetching.group)
         directives.append(.observe(.fetched(download.run, from: source)))

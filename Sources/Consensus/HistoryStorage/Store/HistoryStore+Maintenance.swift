@@ -43,6 +43,10 @@ extension HistoryStore {
             }
             release(parts ?? [])
         }
+        if groups[group]?.runs.awaited != nil {
+            let history = wantedHistory(of: group)
+            groups.update(group) { $0.runs.confirmFetched(by: history) }
+        }
         // Use unconfirmed files that are the last copies of their flushes, where that is safe.
         adoptLastCopies(of: group)
         guard var state = groups[group] else { return }

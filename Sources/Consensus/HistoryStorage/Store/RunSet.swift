@@ -24,6 +24,8 @@ struct RunSet: Sendable {
     /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
     /// example because another replica has named them when asked for a missing flush.
     private var confirmed: [RunName] = []
+    /// The files of `ahead` that this process has fetched, and so has checked for damage.
+    private var fetched: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none
     /// The number of the last flush in the replica's durable snapshot. After a restart the replica
@@ -172,7 +174,25 @@ struct RunSet: Sendable {
         confirmed = []
     }
 
+    /// Confirms the files that were fetched for an earlier snapshot, if the stamps in the awaited
+    /// one prove that they belong to its `history`.
+    ///
+    /// Asking another replica is not enough. A purge gives that replica's files new names, so this
+    /// one would fetch them all again, and would never finish if the next purge always came first.
+    /// It purges its own copies after it has installed the snapshot.
+    mutating func confirmFetched(by history: KnownHistory) {
+        for name in ahead.map(\.name) where fetched.contains(name) && !confirmed.contains(name) {
+            if name.reach > flush.number, history.proves(name) { confirmed.append(name) }
+        }
+    }
+
     // MARK: Files
+
+    /// Like `add`, for a file that has just been fetched and checked.
+    mutating func addFetched(_ run: Run, isConfirmed: Bool) {
+        add(run, isConfirmed: isConfirmed)
+        fetched.append(run.name)
+    }
 
     /// Adds a file that is durable under its final name. It is read only if `isConfirmed`, which
     /// means that it is known to belong to the replica's history.
@@ -243,6 +263,8 @@ struct RunSet: Sendable {
         }
         ahead.removeAll(where: useless.contains)
         confirmed.removeAll { name in useless.contains { $0.name == name } }
+        let remaining = ahead.map(\.name)
+        fetched.removeAll { !remaining.contains($0) }
         return useless
     }
 

@@ -118,6 +118,36 @@ struct KnownHistoryTests {
         #expect(new.arrived != nil && new.files == files(9...10))
     }
 
+    /// A replica fetches the flushes 1 to 4. Before it installs the snapshot, a purge renames its
+    /// peer's files. It must fetch flush 5, and flush 4 again only if that was of another history.
+    @Test(arguments: [false, true])
+    func `are the only ones that are fetched again after a purge`(isAbandoned: Bool) {
+        let flush: (UInt64) -> HistoryFlush = { (number: UInt64) in
+            isAbandoned ? Self.abandoned(number) : TestStore.flush(number)
+        }
+        var older = FlushedContents()
+        older.stamps = FlushStamps([1, 2, 3, flush(4).stamp], through: 4)
+        var new = TestStore()
+        new.peer = [replica(through: 4, flush: flush)]
+        new.store.expect(flush(4), older, of: Self.group, at: new.now)
+        new.pass(.seconds(5))
+        new.expect(nil)
+
+        var newer = contents(through: 5)
+        newer.purge = Purge(generation: 5)
+        new.peer = [replica(through: 5, purgingAt: 5)]
+        new.store.expect(TestStore.flush(5), newer, of: Self.group, at: new.now)
+        new.pass(.seconds(5))
+        #expect(new.arrived == TestStore.flush(5))
+        let fetches = new.observations.filter { if case .fetched = $0 { true } else { false } }
+        #expect(fetches.count == (isAbandoned ? 6 : 5))
+
+        new.keep(5)
+        new.expect(nil)
+        new.pass(.seconds(5))
+        #expect(new.files == new.peer[0].files)
+    }
+
     /// Each history orders a purge at its own flush 5, and rewrites the flushes that they share.
     @Test(arguments: [4, 6] as [UInt64])
     func `are told by their purge if the flushes are the same`(flushes: UInt64) throws {
