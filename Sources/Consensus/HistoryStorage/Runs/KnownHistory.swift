@@ -63,6 +63,8 @@ public struct KnownHistory: Sendable {
     /// Whether the stamps prove that the file belongs to this history. `verdict(on:)` asks less: it
     /// also accepts a file from before format 7, for which there is no stamp to compare.
     func proves(_ name: RunName) -> Bool {
+        // `generation` exceeds `reach` only if the purge came after the file's last flush and has
+        // no stamp. Nothing then shows which history has ordered that purge.
         guard let stamps, stamps[name.reach] != nil, name.generation <= name.reach else {
             return false
         }

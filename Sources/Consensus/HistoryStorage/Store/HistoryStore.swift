@@ -360,9 +360,9 @@ public struct HistoryStore: Sendable {
             $0.awaited = contents
             $0.hasArrived = false
         }
-        // The new snapshot may be of another history, so another replica must confirm again that a
-        // running download belongs to it. A file of flushes that this replica has already applied
-        // needs no confirmation.
+        // The new snapshot may be of another history, so a running download must be confirmed
+        // again: by another replica, or by the snapshot's stamps once the file is complete. A file
+        // of flushes that this replica has already applied needs no confirmation.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
             fetching.download?.run.name.reach ?? 0 > state.runs.flush.number

@@ -24,7 +24,8 @@ struct RunSet: Sendable {
     /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
     /// example because another replica has named them when asked for a missing flush.
     private var confirmed: [RunName] = []
-    /// The files of `ahead` that this process has fetched, and so has checked for damage.
+    /// The files of `ahead` that this process has fetched, and so has checked for damage. Stamps
+    /// alone confirm only these, because a file that is found at a start may be a damaged copy.
     private var fetched: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none
@@ -182,6 +183,8 @@ struct RunSet: Sendable {
     /// It purges its own copies after it has installed the snapshot.
     mutating func confirmFetched(by history: KnownHistory) {
         for name in ahead.map(\.name) where fetched.contains(name) && !confirmed.contains(name) {
+            // A file that the replica's own flushes have reached must go through `add`. Confirming
+            // it here would close its hole although nothing reads it.
             if name.reach > flush.number, history.proves(name) { confirmed.append(name) }
         }
     }
@@ -263,6 +266,7 @@ struct RunSet: Sendable {
         }
         ahead.removeAll(where: useless.contains)
         confirmed.removeAll { name in useless.contains { $0.name == name } }
+        // Also forget the files that have left `ahead` in other ways.
         let remaining = ahead.map(\.name)
         fetched.removeAll { !remaining.contains($0) }
         return useless

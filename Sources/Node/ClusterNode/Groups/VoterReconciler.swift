@@ -19,7 +19,7 @@ package struct VoterReconciler: Sendable {
         /// tree has applied one.
         var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
-        /// The targets that the assignment has dropped, as it listed them last.
+        /// What `droppedTargets` returned at the last check.
         private var dropped: [NodeID] = []
 
         init(in term: Term) { self.term = term }
@@ -68,10 +68,11 @@ package struct VoterReconciler: Sendable {
         // After that, the next leader could not tell it from a learner that an operator has added.
         let former: [NodeID] = group.assignment?.formerVoters ?? []
         let targets: Set<NodeID> = newcomers[group.id]?.nodes ?? []
-        for node in raft.configuration.learners.map(\.node)
-        where former.contains(node) && targets.contains(node) && !voters.contains(node) {
-            return [.change(group.id, .remove(node))]
+        // A node can have both a voter and the learner that replaces it. `remove` would take both.
+        let unwanted: NodeID? = raft.configuration.learners.map(\.node).first {
+            former.contains($0) && targets.contains($0) && !voters.contains($0)
         }
+        if let unwanted { return [.change(group.id, .remove(unwanted))] }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             let gone = raft.configuration.learners.first {
                 Self.isDeparting($0.node, from: group)
@@ -127,11 +128,11 @@ package struct VoterReconciler: Sendable {
     /// lower `replicas` has made needless.
     ///
     /// But `formerVoters` also lists a voter that an operator has demoted, which must stay a
-    /// learner. So a node in that list does not count if it is reported as a voter, or if an
-    /// operator wrote this assignment.
+    /// learner. So a node in that list does not count if it is reported as a voter, or while an
+    /// operator's choice of voters (`orderedEpoch`) is in force.
     private static func droppedTargets(of group: GroupFacts) -> [NodeID] {
         guard let assignment = group.assignment else { return [] }
-        guard assignment.orderedEpoch != assignment.epoch else { return assignment.avoided }
+        guard assignment.orderedEpoch == nil else { return assignment.avoided }
         let reported: [NodeID] = group.writtenVoters ?? []
         return assignment.avoided + assignment.formerVoters.filter { !reported.contains($0) }
     }

@@ -72,7 +72,8 @@ struct ChangeProgress: Sendable {
     ///
     /// A fenced node cannot report that, because it writes no `BalanceMarks`. It may stay
     /// registered all the same, and the controller then goes on waiting for it. A full disk fences
-    /// a node once the log's reserve is used up.
+    /// a node once the log's reserve is used up. Without the nodes' reports, as for `change_stuck`,
+    /// a fence is not known.
     private func handover(by node: NodeID) -> String {
         if facts.isDiskHanging(on: node) {
             return "its disk hangs, so it cannot delete its history files: stop the node"
@@ -81,7 +82,7 @@ struct ChangeProgress: Sendable {
             return "its disk is full, so it may be unable to finish handing its history files over:"
                 + " make room on the disk"
         }
-        if facts.report(of: node)?.node.isFencedAgain == true {
+        if facts.hasSymptom(.nodeFenced, on: node) {
             return "it is fenced, so it cannot finish handing its history files over:"
                 + " see \"clusterctl problems\""
         }

@@ -29,7 +29,7 @@ struct GrowthFacts: Sendable {
     private let tree: CoordinationMachine?
     /// The leaders to which this node sends its requests.
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
-    /// The nodes that have told this node of a stalled write to their log.
+    /// The nodes, this one included, that report a stalled write to their log.
     private let hangingNodes: [NodeID]
 
     /// - Parameter reports: without them, nothing is known of replicas, and little of disks.
@@ -80,8 +80,13 @@ struct GrowthFacts: Sendable {
     }
 
     func isDiskHanging(on node: NodeID) -> Bool {
-        guard let health = report(of: node)?.health else { return hangingNodes.contains(node) }
-        return health.symptoms.contains { $0.code == ProblemCode.diskStalled.rawValue }
+        guard report(of: node)?.health != nil else { return hangingNodes.contains(node) }
+        return hasSymptom(.diskStalled, on: node)
+    }
+
+    /// False if the node has not reported.
+    func hasSymptom(_ code: ProblemCode, on node: NodeID) -> Bool {
+        report(of: node)?.health?.symptoms.contains { $0.code == code.rawValue } ?? false
     }
 
     /// A sentence if the node's disk has no room for a replica of the group, counting the replicas

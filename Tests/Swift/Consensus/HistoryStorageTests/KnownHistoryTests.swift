@@ -148,6 +148,25 @@ struct KnownHistoryTests {
         #expect(new.files == new.peer[0].files)
     }
 
+    /// Without stamps, the fetched flush 4 of the abandoned history would pass for the right one.
+    @Test func `are not kept after a purge if the snapshot has no stamps`() {
+        var new = TestStore()
+        new.peer = [replica(through: 4, flush: Self.abandoned)]
+        new.store.expect(Self.abandoned(4), FlushedContents(), of: Self.group, at: new.now)
+        new.pass(.seconds(5))
+
+        var newer = FlushedContents()
+        newer.purge = Purge(generation: 5)
+        new.peer = [replica(through: 5, purgingAt: 5)]
+        new.store.expect(TestStore.flush(5), newer, of: Self.group, at: new.now)
+        new.pass(.seconds(5))
+        #expect(new.arrived == TestStore.flush(5))
+        new.keep(5)
+        new.expect(nil)
+        new.pass(.seconds(5))
+        #expect(new.entry(4, of: 1, at: 5) == "text 4")
+    }
+
     /// Each history orders a purge at its own flush 5, and rewrites the flushes that they share.
     @Test(arguments: [4, 6] as [UInt64])
     func `are told by their purge if the flushes are the same`(flushes: UInt64) throws {

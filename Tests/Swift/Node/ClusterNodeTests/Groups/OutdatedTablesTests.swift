@@ -144,8 +144,13 @@ struct OutdatedTablesTests {
 
     /// The group grows to five voters, but both new nodes die as learners. The controller then
     /// drops one of them, and the leader changes while the group still waits for the other.
-    @Test("a target that fewer replicas make needless does not stay a learner", .needsOptimizer)
-    func needlessTarget() throws {
+    ///
+    /// - Parameter hasNewLeader: whether the leader also changes before the drop, so that it knows
+    ///   the target only from `formerVoters`.
+    @Test(
+        "a target that fewer replicas make needless does not stay a learner", .needsOptimizer,
+        arguments: [false, true])
+    func needlessTarget(hasNewLeader: Bool) throws {
         var cluster = try cluster(5) { $0.settings.controller.leaderGrace = .seconds(120) }
         cluster.withheldGroups = [3: Self.group, 4: Self.group]
         let five = SettingsStatus.Setting(key: "replicas", value: 5)
@@ -165,6 +170,11 @@ struct OutdatedTablesTests {
                 dead.append(node)
             }
         }
+        func changeLeader() throws {
+            let successor: UInt16 = cluster.leader(of: Self.group) == 1 ? 3 : 2
+            #expect(try cluster.change(Self.group, .transfer, successor) == "done")
+        }
+        if hasNewLeader { try changeLeader() }
         let four = SettingsStatus.Setting(key: "replicas", value: 4)
         try give(AdminRoutes.changeSetting(four), &cluster)
         let isDropped = cluster.run {
@@ -172,14 +182,22 @@ struct OutdatedTablesTests {
         }
         try #require(isDropped)
         cluster.pass(.seconds(3))
-        let successor: UInt16 = cluster.leader(of: Self.group) == 1 ? 3 : 2
-        #expect(try cluster.change(Self.group, .transfer, successor) == "done")
+        try changeLeader()
 
         cluster.withheldGroups = [:]
         for node in dead { try cluster.start(node) }
         cluster.pass(.seconds(15))
         #expect(try cluster.voters(of: Self.group).count == 4)
         #expect(try cluster.configuration(of: Self.group).learners == [])
+    }
+
+    @Test("a leader that an operator demotes stays a learner", .needsOptimizer)
+    func demotedLeader() throws {
+        var cluster = try cluster(3)
+        let leader = UInt16(try #require(cluster.leader(of: Self.group)) + 1)
+        #expect(try cluster.change(Self.group, .demote, leader) == "done")
+        cluster.pass(.seconds(10))
+        #expect(try cluster.configuration(of: Self.group).learners.map(\.node) == [NodeID(leader)])
     }
 
     @Test("a new leader whose tree lags does not undo the last change", .needsOptimizer)
