@@ -148,14 +148,16 @@ struct KnownHistoryTests {
         #expect(new.files == new.peer[0].files)
     }
 
-    /// Without stamps, the fetched flush 4 of the abandoned history would pass for the right one.
-    @Test func `are not kept after a purge if the snapshot has no stamps`() {
+    /// The flushes 1 to 4 are from before format 7, so the snapshot has no stamp that could expose
+    /// the fetched flush 4 as abandoned.
+    @Test func `are not kept after a purge if the snapshot lacks their stamps`() {
         var new = TestStore()
         new.peer = [replica(through: 4, flush: Self.abandoned)]
         new.store.expect(Self.abandoned(4), FlushedContents(), of: Self.group, at: new.now)
         new.pass(.seconds(5))
 
         var newer = FlushedContents()
+        newer.stamps = FlushStamps([5], through: 5)
         newer.purge = Purge(generation: 5)
         new.peer = [replica(through: 5, purgingAt: 5)]
         new.store.expect(TestStore.flush(5), newer, of: Self.group, at: new.now)
