@@ -24,8 +24,8 @@ struct RunSet: Sendable {
     /// The files of `ahead` that are known to be of the history that the replica has or awaits, for
     /// example because another replica has named them when asked for a missing flush.
     private var confirmed: [RunName] = []
-    /// The files of `ahead` that this process has fetched, and so has checked for damage. Stamps
-    /// alone confirm only these, because a file that is found at a start may be a damaged copy.
+    /// The files of `ahead` that this process has fetched, and so has checked for damage.
+    /// `confirmFetched` takes only these, because a file found at a start may be a damaged copy.
     private var fetched: [RunName] = []
     /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none

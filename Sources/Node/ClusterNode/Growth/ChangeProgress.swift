@@ -72,8 +72,8 @@ struct ChangeProgress: Sendable {
     ///
     /// A fenced node cannot report that, because it writes no `BalanceMarks`. It may stay
     /// registered all the same, and the controller then goes on waiting for it. A full disk fences
-    /// a node once the log's reserve is used up. Without the nodes' reports, as for `change_stuck`,
-    /// a fence is not known.
+    /// a node once the log's reserve is used up. Only a node's report shows that it is fenced. The
+    /// text of `change_stuck` is made without reports, so it cannot name a fence.
     private func handover(by node: NodeID) -> String {
         if facts.isDiskHanging(on: node) {
             return "its disk hangs, so it cannot delete its history files: stop the node"

@@ -145,8 +145,8 @@ struct OutdatedTablesTests {
     /// The group grows to five voters, but both new nodes die as learners. The controller then
     /// drops one of them, and the leader changes while the group still waits for the other.
     ///
-    /// - Parameter hasNewLeader: whether the leader also changes before the drop, so that it knows
-    ///   the target only from `formerVoters`.
+    /// - Parameter hasNewLeader: whether the leader also changes just before the drop, so that it
+    ///   has had no time to see the target in the assignment.
     @Test(
         "a target that fewer replicas make needless does not stay a learner", .needsOptimizer,
         arguments: [false, true])
