@@ -148,6 +148,19 @@ struct KnownHistoryTests {
         #expect(new.files == new.peer[0].files)
     }
 
+    /// A file that a start finds may be a damaged copy, so the stamps alone must not confirm it.
+    @Test func `are fetched again after a purge if they were found at a start`() {
+        var new = TestStore(files: files(1...4))
+        var newer = contents(through: 5)
+        newer.purge = Purge(generation: 5)
+        new.peer = [replica(through: 5, purgingAt: 5)]
+        new.store.expect(TestStore.flush(5), newer, of: Self.group, at: new.now)
+        new.pass(.seconds(5))
+        #expect(new.arrived == TestStore.flush(5))
+        let fetches = new.observations.filter { if case .fetched = $0 { true } else { false } }
+        #expect(fetches.count == 5)
+    }
+
     /// The flushes 1 to 4 are from before format 7, so the snapshot has no stamp that could expose
     /// the fetched flush 4 as abandoned.
     @Test func `are not kept after a purge if the snapshot lacks their stamps`() {
