@@ -2,7 +2,7 @@
 
 cycle: files leave the disks while leaders are killed, and a new node fetches none of them. A
 restored copy erases all users without harm to the original. After `bucket off`, MinIO is stopped.
-If ROOKERY_LAST_RELEASE names the programs of commit 4b6ee93e, these store the files first.
+If ROOKERY_LAST_RELEASE names the programs of commit d6506c7f5, these store the files first.
 speed: downloads with 100 ms for each request to the bucket. It needs a quiet machine.
 memory: what a cold file takes of a node's memory.
 

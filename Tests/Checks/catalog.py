@@ -19,10 +19,10 @@ PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test planted --build
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
-# The previous release, the one before it, and the oldest whose clients are tested.
-LAST_RELEASE, OLDER_RELEASE, EARLIER_CLIENT = (
+# The previous release, and the one before it.
+LAST_RELEASE, OLDER_RELEASE = (
     Preparation(f"build/{commit}", f"build_earlier_release {commit}")
-    for commit in ["4b6ee93e", "b5b12212", "f2280241"]
+    for commit in ["d6506c7f5", "4b6ee93e"]
 )
 NODES = (RELEASE, PACKAGES)
 
@@ -31,7 +31,7 @@ LONGEST_FILES = (
     "chaos backup_faults push hangs domains erasures sockets lost_groups launch rollbacks".split()
 )
 # All tests of these files need the programs of an earlier release.
-UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_from_older", "upgrade_without"]
+UPGRADE_FILES = ["upgrade", "upgrade_from_older", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
 FAULTS_PER_UNIT = 10
@@ -256,7 +256,7 @@ def platform_parts() -> Iterator[Part]:
     yield long("kubernetes", "the Helm chart on a real control plane", gates)
     containers = "scripts/test containers"
     yield long("containers", "the image and the chart on real kubelets", containers, (DEBIAN,))
-    yield Part("earlier-releases", "upgrades from them, and their clients", upgrade_units())
+    yield Part("earlier-releases", "upgrades from them", upgrade_units())
     alerts = "need promtool; scripts/test nodes monitoring"
     yield long("alerts", "the metrics and alerts with promtool", alerts)
     completions = "need zsh fish; scripts/test nodes install"
@@ -291,8 +291,6 @@ def upgrade_units() -> Iterator[Unit]:
         "upgrade": [LAST_RELEASE],
         "upgrade_without": [LAST_RELEASE],
         "upgrade_from_older": [OLDER_RELEASE, LAST_RELEASE],
-        "earlier_client": [EARLIER_CLIENT],
-        "expiry": [EARLIER_CLIENT],
     }
     for name, releases in releases_by_file.items():
         checks[name] = (f"scripts/test nodes {name}", releases)

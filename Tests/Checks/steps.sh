@@ -83,7 +83,7 @@ build_earlier_release() {
         git archive "$1" | tar --extract --directory "$folder.new"
         mv --no-target-directory "$folder.new" "$folder"
     fi
-    for program in chatnode clusterctl terminalchat; do
+    for program in chatnode clusterctl; do
         [[ -x "$folder/.build/release/$program" ]] ||
             swift build --configuration release --package-path "$folder" --product "$program"
     done
@@ -91,9 +91,8 @@ build_earlier_release() {
 
 # Tells the tests where build_earlier_release has left the programs.
 use_built_releases() {
-    export ROOKERY_OLD_CHATNODE="$releases/f2280241/.build/release/chatnode"
-    export ROOKERY_OLDER_RELEASE="$releases/b5b12212/.build/release"
-    export ROOKERY_LAST_RELEASE="$releases/4b6ee93e/.build/release"
+    export ROOKERY_OLDER_RELEASE="$releases/4b6ee93e/.build/release"
+    export ROOKERY_LAST_RELEASE="$releases/d6506c7f5/.build/release"
 }
 
 test_costs() {

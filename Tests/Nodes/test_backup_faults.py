@@ -267,7 +267,7 @@ class FullDisk(unittest.TestCase):
 
     def test_a_run_that_waits_for_space_is_no_loss(self) -> None:
         def withhold(request: dict[str, str]) -> bool:
-            """Like a program before format 7, the node does not supply the run."""
+            """The node does not supply the run."""
             is_run = step("run", "history-")(request)
             if is_run:
                 request["name"] = "another"

@@ -12,7 +12,7 @@ public struct NodeDelays: Sendable {
     public var sync: Duration = .zero
     /// The round trip to each peer, if it is at least `roundTripMinimum`.
     public var roundTrips = SortedMap<NodeID, Duration>()
-    /// The peers without a measurement: they are silent, or run a version before 0.7.
+    /// The peers without a measurement, because they are silent.
     public var unmeasured: [NodeID] = []
 
     public init() {}

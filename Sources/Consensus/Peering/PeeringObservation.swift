@@ -112,8 +112,8 @@ extension PeerRejection {
         case .noCommonFormat(let node, let formats, let own)
         where olderPeer != nil && own.contains(.oldestServed):
             "\(node) reads at most format \(formats.upperBound.digits), this node needs \(own.text):"
-                + " \(node) runs release 0.7 or earlier. Either go back to that release here"
-                + " and upgrade the cluster through 0.8 first, or stop all nodes and start this"
+                + " \(node) runs release 0.8 or earlier. Either go back to that release here"
+                + " and upgrade the cluster through 0.9 first, or stop all nodes and start this"
                 + " program on all of them"
         case .noCommonFormat(let node, let formats, let own):
             "\(node) reads \(formats.text), this node needs \(own.text): install the same program on"

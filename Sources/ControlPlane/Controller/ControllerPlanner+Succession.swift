@@ -55,34 +55,12 @@ extension ControllerPlanner {
                 heirs.allSatisfy({ tables.groups[$0] != nil }),
                 !tables.groups.values.contains(where: { $0.parent == id })
             else { continue }
-            var operations = heirs.compactMap { tables.checking(RookeryPaths.group($0)) }
-            // If an operator has recovered the parent, the successors need the znode that records
-            // this. Before format 7, the controller copies it. From then on their leaders store it
-            // themselves.
-            if tables.format?.has(.successorsStoreRecoveries) != true,
-                let recovery = Self.recovery(of: id, tables)
-            {
-                operations += heirs.filter {
-                    Self.recovery(of: $0, tables)?.era ?? .first < recovery.era
-                }.map { tables.writing(recovery.encoded(), to: RookeryPaths.recovery(of: $0)) }
-            }
-            operations += Self.deletions(of: RookeryPaths.group(id), tables)
+            let operations: [MultiOperation] =
+                heirs.compactMap { tables.checking(RookeryPaths.group($0)) }
+                + Self.deletions(of: RookeryPaths.group(id), tables)
             return ControllerChange(reason: .retirement(id), operations: operations)
         }
         return nil
-    }
-
-    private static func recovery(
-        of group: ReplicaGroupID, _ tables: DecodedTables
-    ) -> GroupRecovery? {
-        guard let znode = tables.facts.znodes[RookeryPaths.recovery(of: group)] else { return nil }
-        do throws(DecodeFailure) {
-            return try GroupRecovery(decoding: znode.data)
-        } catch {
-            // No node acts on an undecodable recovery, and each node reports it, so it is ignored
-            // here.
-            return nil
-        }
     }
 
     /// The operations that delete `root` and its descendants, children first.

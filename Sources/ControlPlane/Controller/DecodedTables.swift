@@ -128,7 +128,7 @@ struct DecodedTables: Sendable {
     /// this method, because it records the dropped voters in `formerVoters`. They may still vote
     /// until the group has carried out the change.
     func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
-        let stored = next.superseding(groups[group], in: format ?? .first)
+        let stored = next.superseding(groups[group])
         return writing(stored.encoded(), to: RookeryPaths.group(group))
     }
 

@@ -28,10 +28,10 @@ public struct GroupAssignment: Hashable, Sendable {
     public var avoided: [NodeID] = []
     /// The nodes that earlier assignments named and this one does not, ascending. They may still
     /// vote, whatever `/rookery/groups/<id>/voters` reports, because a leader can die between a
-    /// change and its report. Only the group's leader empties the list. Empty before format 7.
+    /// change and its report. Only the group's leader empties the list.
     public var formerVoters: [NodeID] = []
 
-    /// All nodes that may be voters at present. From format 7 on, no other node can be a voter.
+    /// All nodes that may be voters at present. No other node can be a voter.
     public var possibleVoters: [NodeID] { voters + formerVoters }
 
     public init(epoch: UInt64, voters: [NodeID], preferredLeader: NodeID) {
@@ -71,10 +71,8 @@ public struct GroupAssignment: Hashable, Sendable {
 
     /// Returns this assignment as it must be stored in place of `earlier`. The voters that it drops
     /// are added to `formerVoters`.
-    public func superseding(
-        _ earlier: GroupAssignment?, in format: ClusterFormat
-    ) -> GroupAssignment {
-        guard format.has(.formerVoters), let earlier else { return self }
+    public func superseding(_ earlier: GroupAssignment?) -> GroupAssignment {
+        guard let earlier else { return self }
         var stored = self
         stored.formerVoters = Set(earlier.possibleVoters).subtracting(voters).sorted()
         return stored

@@ -1,5 +1,3 @@
-public import Base
-
 /// Limits and intervals of the streams that carry a replica group's effects, such as new entries of
 /// its chats, from its leader to the other nodes. Those nodes are the subscribers.
 public struct DeliverySettings: Sendable {
@@ -12,9 +10,6 @@ public struct DeliverySettings: Sendable {
     /// A subscriber without messages from the leader for this long subscribes again, and looks for
     /// another leader.
     public var silenceMaximum: Duration = .seconds(3)
-    /// Whether the configuration file sets `progressInterval` or `silenceMaximum`. If so,
-    /// `effective(in:)` does not shorten them.
-    public var hasIntervalsFromFile = false
     /// Effects in one batch.
     public var batchEffectsMaximum = 512
     /// Unsent bytes to a subscriber's node at which its stream pauses. Effects that leave memory in
@@ -26,15 +21,4 @@ public struct DeliverySettings: Sendable {
     /// A subscriber that waits for the first batch of a stream repeats its subscription after this
     /// time at the latest. It is also the shortest default of `silenceMaximum`.
     public static let answerTimeout: Duration = .milliseconds(300)
-
-    /// The settings that apply in `format`. Without `Feature.quietStreams`, a new leader may not
-    /// announce itself, and subscribers notice it only by the old leader's silence. So the default
-    /// intervals are shorter then.
-    public func effective(in format: ClusterFormat) -> DeliverySettings {
-        guard !format.has(.quietStreams), !hasIntervalsFromFile else { return self }
-        var settings = self
-        settings.progressInterval = Self.answerTimeout / 3
-        settings.silenceMaximum = Self.answerTimeout
-        return settings
-    }
 }

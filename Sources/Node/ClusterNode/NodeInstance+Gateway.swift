@@ -129,9 +129,7 @@ extension NodeInstance {
             return submit(wanted, for: .attachmentHold(request), at: moment)
         }
         if case .mark = wanted { return submit(wanted, for: .gateway(request), at: moment) }
-        if case .command(.mark(let marks), let chat) = wanted, marks.count == 1,
-            tables.format.has(.sharedMarkCalls)
-        {
+        if case .command(.mark(let marks), let chat) = wanted, marks.count == 1 {
             let collected = CollectedMark(marks[0], calls: [request])
             return chatRequests.add(collected, to: group(of: chat), at: moment.monotonic)
         }

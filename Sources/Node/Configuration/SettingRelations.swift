@@ -41,7 +41,6 @@ enum SettingRelations {
     private static func adapt(_ delivery: inout DeliverySettings, given: Set<String>) {
         let hasProgress = given.contains("progressIntervalMilliseconds")
         let hasSilence = given.contains("silenceMillisecondsMaximum")
-        delivery.hasIntervalsFromFile = hasProgress || hasSilence
         if !hasSilence {
             delivery.silenceMaximum = max(
                 DeliverySettings.answerTimeout, delivery.progressInterval * 3)

@@ -66,9 +66,7 @@ public struct DeliveryStreams: Sendable {
     private static let comparisonPauseNanoseconds: Int64 = 40_000
 
     private let own: NodeID
-    private let configured: DeliverySettings
-    /// The settings in effect, whose defaults depend on the cluster format.
-    private var settings: DeliverySettings
+    private let settings: DeliverySettings
     /// The publishers of message groups.
     private var publishers: SortedMap<ReplicaGroupID, DeliveryPublisher<MessageMachine>> =
         SortedMap()
@@ -90,8 +88,7 @@ public struct DeliveryStreams: Sendable {
         settings: DeliverySettings, at now: Instant
     ) {
         self.own = own
-        configured = settings
-        self.settings = settings.effective(in: .oldestServed)
+        self.settings = settings
         compareLeadersAt = now
         var subscription = DeliverySubscription(at: now)
         for group in groups { subscriptions[group] = subscription }
@@ -107,10 +104,6 @@ public struct DeliveryStreams: Sendable {
 
     public var nextDeadline: Instant? {
         Instant.earliest(publisherDeadlines.earliest, subscriptionDeadlines.earliest)
-    }
-
-    public mutating func follow(_ format: ClusterFormat) {
-        settings = configured.effective(in: format)
     }
 
     // MARK: Replicas of this node

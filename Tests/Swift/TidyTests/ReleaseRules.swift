@@ -5,7 +5,9 @@ enum ReleaseRules {
     static let headings = ["Before you upgrade", "Changed behaviour", "New", "Fixed"]
     static let pagesOnReleases = ["Sources/Manual/upgrade.md", "Sources/Manual/formats.md"]
 
-    private static let ordinals = ["second", "third", "fourth", "fifth", "sixth", "seventh"]
+    private static let ordinals = [
+        "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth",
+    ]
     /// The list of features, and the codec that writes a fixed format into its header.
     private static let filesWithOrdinals: Set = ["Features.swift", "RunLayout.swift"]
     private static let numberedWords: Set = ["format", "formats", "release", "releases"]

@@ -363,7 +363,7 @@ extension HistoryStore {
             || fetching.damagedCount >= Self.damagedCopiesMaximum
         {
             setAside(&fetching)
-            if format.has(.damagedRunsLent), !fetching.acceptsDamage {
+            if !fetching.acceptsDamage {
                 (fetching.acceptsDamage, fetching.failures, fetching.damagedCount) = (true, 0, 0)
                 return retry(job, fetching, at: now)
             }

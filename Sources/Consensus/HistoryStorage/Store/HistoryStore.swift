@@ -181,8 +181,6 @@ public struct HistoryStore: Sendable {
     public internal(set) var counts = HistoryCounts()
     /// Whether the last attempt to write a flush found no space.
     public internal(set) var isOutOfSpace = false
-    /// The cluster's format, as far as this node knows it.
-    public var format: ClusterFormat = .first
     /// Whether the syncs of the write-ahead log are slow. Merging then slows down.
     public var isLogSlow = false
     /// No merge begins and no part is removed while this is set: a backup needs the files of the

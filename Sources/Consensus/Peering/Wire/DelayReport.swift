@@ -3,8 +3,7 @@ import Base
 /// The keep-alive that two nodes exchange once a second on their connection for Raft's messages. It
 /// measures the round trip, and tells the peer what the sender has measured.
 ///
-/// It travels in a `pong` frame, which versions before 0.7 ignore on an open link. Later versions
-/// may append fields.
+/// It travels in a `pong` frame. Later versions may append fields.
 struct DelayReport: Sendable {
     /// The first four bytes of a report. They distinguish it from an ordinary `pong`, which answers
     /// a ping and has only padding.

@@ -110,8 +110,8 @@ public struct CoordinationServiceInstance: Sendable {
     }
 
     /// Whether this node has applied the zxid that a client has seen. It compares with the last log
-    /// entry and not the last command, because nodes of release 0.7 also give clients the zxids of
-    /// entries that are no commands.
+    /// entry and not the last command, because a client's session can outlast the upgrade from
+    /// release 0.7, which gave out the zxids of entries that are no commands.
     func hasApplied(_ seen: Zxid) -> Bool {
         seen <= Zxid(Int64(bitPattern: appliedThrough.rawValue))
     }

@@ -9,7 +9,7 @@ public struct ClusterFormat: Identifier {
     @inlinable
     public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// The formats, from that of release 0.4 to that of release 0.9. Release 0.4 had two, in its
+    /// The formats, from that of release 0.4 to that of release 0.10. Release 0.4 had two, in its
     /// commits 66b1e09 and f2280241. Code asks for a `Feature` instead of comparing with these.
     @inlinable public static var first: ClusterFormat { ClusterFormat(1) }
     @inlinable public static var second: ClusterFormat { ClusterFormat(2) }
@@ -18,11 +18,12 @@ public struct ClusterFormat: Identifier {
     @inlinable public static var fifth: ClusterFormat { ClusterFormat(5) }
     @inlinable public static var sixth: ClusterFormat { ClusterFormat(6) }
     @inlinable public static var seventh: ClusterFormat { ClusterFormat(7) }
+    @inlinable public static var eighth: ClusterFormat { ClusterFormat(8) }
 
-    @inlinable public static var newest: ClusterFormat { seventh }
+    @inlinable public static var newest: ClusterFormat { eighth }
     /// The format of the previous release. A node serves clients and talks to peers only from this
     /// format on. A cluster with older data first upgrades to it by itself.
-    @inlinable public static var oldestServed: ClusterFormat { sixth }
+    @inlinable public static var oldestServed: ClusterFormat { seventh }
     /// All formats that this program reads from disk.
     public static let supported = first...newest
 }

@@ -1,6 +1,6 @@
 /// A behaviour or an encoding that a format has introduced.
 ///
-/// Code asks `format.has(.formerVoters)` or `rules.has(.threadReadPositions)`, and does not compare
+/// Code asks `format.has(.nestedParts)` or `rules.has(.threadReadPositions)`, and does not compare
 /// formats. So each check says what it decides, and this file lists how the formats differ.
 public struct Feature: Sendable {
     /// The first format that has it.
@@ -163,25 +163,10 @@ extension Feature {
 
     // MARK: Format 7
 
-    /// Replicas understand `wantAnyRun` and `wantAnyPiece`, which ask for a history file even if it
-    /// is damaged. Before, they sent each other only intact files.
-    @inlinable public static var damagedRunsLent: Self { Self(since: .seventh) }
-    /// A replica group's record in the tables lists its former voters. This needs a format, because
-    /// a leader of an older release would never empty that list, and an older controller would lose
-    /// it.
-    @inlinable public static var formerVoters: Self { Self(since: .seventh) }
-    /// During a backup, the nodes briefly delay changes that involve several replica groups (the
-    /// hold). With this feature, every node counts the use of an attachment as such a change.
-    /// Before, some nodes might not.
-    @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
     /// Nodes agree on the time by comparing their clocks. If a node knows only two clocks, and they
     /// disagree, it may follow the later one. Before, it always followed the earlier one, so a
     /// leader of an older release would refuse message ids with a time from the later clock.
     @inlinable public static var laterClockMayCount: Self { Self(since: .seventh) }
-    /// Every new leader announces itself, so an idle stream of entries from a leader to a node
-    /// reports its progress only once a second. Before, a node noticed a new leader by 300 ms of
-    /// silence.
-    @inlinable public static var quietStreams: Self { Self(since: .seventh) }
     /// A message group keeps the stamp of each flush, a hash that tells it from a flush with the
     /// same number in another history. A purged history file names the stamp of its purge. Before,
     /// the group kept only its last stamp.
@@ -190,14 +175,6 @@ extension Feature {
     /// for all direct chats that it stores. Before, the group could lose a block for good if the
     /// chat was created before a split.
     @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
-    /// The marks from several API calls can share one command. If one of them came from a user who
-    /// is not a member, a leader of an older release would not report that, and the call would
-    /// wrongly succeed.
-    @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }
-    /// If a group was recovered and has split, the leader of each successor writes the recovery
-    /// that it has inherited into the tables. Before, the controller copied the parent's record to
-    /// all successors, also to one that had lost no majority.
-    @inlinable public static var successorsStoreRecoveries: Self { Self(since: .seventh) }
     /// A group can have more than 255 learners, and so a cluster more than 256 nodes.
     @inlinable public static var twoByteLearnerCount: Self { Self(since: .seventh) }
 }

@@ -14,14 +14,14 @@ extension HistoryStore {
         return members + others.map { RaftMember(node: $0, replica: .none) }
     }
 
-    /// Tells the store the cluster's format, and which of these groups were never recovered. Only
-    /// such a group can trust every file that a former replica offers, because after a recovery a
-    /// file may contain messages that the recovery gave up.
+    /// Tells the store which of these groups were never recovered. Only such a group can trust
+    /// every file that a former replica offers, because after a recovery a file may contain
+    /// messages that the recovery gave up.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
-        format = tables.format
+        guard tables.format.has(.lastCopyOffers) else { return }
         // Wait for a leader, because a new replica learns only from it whether the group was
         // recovered.
-        for group in groups where format.has(.lastCopyOffers) && replicas.leader(of: group) != nil {
+        for group in groups where replicas.leader(of: group) != nil {
             let isFirstEra = replicas.raft(of: group)?.era == .first
             record(hasOneHistory: isFirstEra && tables.recoveries[group] == nil, of: group)
         }

@@ -43,7 +43,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
     }
 
     /// Programs may match these texts, because they are the values of `action` in log events. So
-    /// they keep their released words: "runs" are history files, and "sealing" is flushing.
+    /// they keep their words: "runs" are history files, and "sealing" is flushing.
     public var description: String {
         switch self {
         case .log: "writing the log"

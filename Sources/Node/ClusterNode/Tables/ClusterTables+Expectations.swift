@@ -51,10 +51,8 @@ extension ClusterTables {
             // The voters that the group's leader has reported. Further nodes may be voters if a
             // change of voters has not been reported yet.
             planned.lastVoters = voters[group.id] ?? []
-            if format.has(.formerVoters) {
-                planned.possibleVoters =
-                    Set(possibleVoters(of: group.id)).subtracting(planned.lastVoters).sorted()
-            }
+            planned.possibleVoters =
+                Set(possibleVoters(of: group.id)).subtracting(planned.lastVoters).sorted()
             // A group that is being split keeps its voters, so the wanted count does not apply to
             // it.
             if assignments[group.id]?.successors.isEmpty != false {

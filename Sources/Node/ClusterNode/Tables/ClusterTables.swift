@@ -102,7 +102,7 @@ struct ClusterTables: Sendable {
     /// Replaces a group's assignment. Every change of its voters must be written with this, because
     /// it also records the former voters.
     func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
-        let stored = next.superseding(assignments[group], in: format)
+        let stored = next.superseding(assignments[group])
         return writing(stored.encoded(), to: RookeryPaths.group(group))
     }
 

@@ -73,7 +73,6 @@ extension NodeInstance {
         case .format:
             observations.append(.formatFollowed(format))
             storage.raiseFormat(to: format)
-            delivery.follow(format)
             tellRules(to: replicas.groups, at: moment)
         case .settings:
             gateway.call { [limits] gateway, _ in gateway.limits = limits }

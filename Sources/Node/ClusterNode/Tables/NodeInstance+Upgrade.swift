@@ -10,9 +10,9 @@ import NodeReplicas
 /// clients and leads no other group. When all nodes are registered and support `oldestServed`, any
 /// waiting node writes that format into the tables, as `clusterctl upgrade finish` would.
 ///
-/// For example, n1, n2 and n3 start on the disks of release 0.7, which wrote format 5. As soon as
-/// the last one has registered, the cluster writes format 6 and serves. Format 7 remains the
-/// operator's decision, so release 0.8 can still open the data.
+/// For example, n1, n2 and n3 start on the disks of release 0.8, which wrote format 6. As soon as
+/// the last one has registered, the cluster writes format 7 and serves. Format 8 remains the
+/// operator's decision, so release 0.9 can still open the data.
 extension NodeInstance {
     /// Why the node waits, and what the operator can do. Nil if it does not wait for an upgrade.
     var upgradeAdvice: String? {

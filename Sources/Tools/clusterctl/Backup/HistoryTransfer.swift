@@ -94,7 +94,7 @@ struct HistoryTransfer {
 
     /// Checks that the missing flushes are really lost. Throws if a node has one in memory, and has
     /// yet to write its file. The backup cannot always get such a file: only the node that has
-    /// captured the group serves it from memory, and not if its program is from before format 7.
+    /// captured the group serves it from memory.
     private static func expectLoss(
         of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
     ) throws(ControlFailure) {

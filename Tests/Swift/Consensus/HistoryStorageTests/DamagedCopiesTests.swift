@@ -36,7 +36,6 @@ struct DamagedCopiesTests {
         var transfer = ReplicaSettings()
         transfer.snapshotPartBytes = 50
         var store = TestStore(transfer: transfer) { $0.stepBytes = 4_000 }
-        store.store.format = .newest
         store.store.isMergingPaused = !isMerged
         store.entryBytes = Self.entryBytes
         if flushes > 0 { store.advance(from: 1, through: flushes) }
@@ -110,10 +109,8 @@ struct DamagedCopiesTests {
         #expect(store.files == replica().files)
     }
 
-    /// Before format 7, too.
     @Test func `need only their bad blocks of a replica that does not know of its own`() throws {
         var store = try replica(damagedAt: [.middleBlock])
-        store.store.format = .sixth
         #expect(!scrub(&store, beside: [try replica(damagedAt: [.lastBlock, .page, .table])]))
         #expect(store.files == replica().files)
         #expect(store.fetchedBytes < 2 * Self.entryBytes)
@@ -133,13 +130,6 @@ struct DamagedCopiesTests {
         scrub(&other)
         #expect(!scrub(&store, beside: [other]))
         #expect(store.files == replica().files)
-    }
-
-    @Test func `are not asked for before format 7`() throws {
-        var store = try replica(damagedAt: [.firstBlock])
-        store.store.format = .sixth
-        #expect(scrub(&store, beside: [try peer(damagedAt: .lastBlock)]))
-        #expect(Set(store.questions) == [.wantRun(flush: 1)])
     }
 
     @Test func `do not keep a snapshot waiting for a block that all lack`() throws {

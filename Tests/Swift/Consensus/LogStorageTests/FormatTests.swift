@@ -59,18 +59,18 @@ struct FormatTests {
         var disk = try LoggedDisk()
         disk.write(.entries(g1, entries(1...3)))
         let newer = SnapshotFile(
-            format: ClusterFormat(8), cluster: testIdentity.cluster, group: g1, index: LogIndex(2),
+            format: ClusterFormat(9), cluster: testIdentity.cluster, group: g1, index: LogIndex(2),
             term: Term(1), configuration: "", body: ["state"])
         var files = disk.disk.content
         files[newer.name] = newer.encode()
         let failure = try #require(Self.failure(files, ClusterFormat.supported))
         #expect(
             failure
-                == .otherFormat(file: newer.name, found: 8, supported: ClusterFormat.supported))
+                == .otherFormat(file: newer.name, found: 9, supported: ClusterFormat.supported))
         #expect(
             failure.description
-                == "snapshot-1-2 has format 8, this program reads formats 1 to 7: a newer program"
+                == "snapshot-1-2 has format 9, this program reads formats 1 to 8: a newer program"
                 + " wrote it. All files are left as they are")
-        #expect(Self.failure(files, .first...ClusterFormat(8)) == nil)
+        #expect(Self.failure(files, .first...ClusterFormat(9)) == nil)
     }
 }

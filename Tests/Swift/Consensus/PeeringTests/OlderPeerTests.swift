@@ -3,9 +3,9 @@ import Peering
 import Settings
 import Testing
 
-/// A node with old formats stands in for an older program. Releases 0.4 to 0.7 check a hello in the
+/// A node with old formats stands in for an older program. Releases 0.4 to 0.8 check a hello in the
 /// same order, and write the header of their answer in the same way.
-@Suite("Peers of release 0.7 or earlier")
+@Suite("Peers of release 0.8 or earlier")
 struct OlderPeerTests {
     private func refusal(of peer: NodeID, at node: NodeID, in pair: Pair) -> String? {
         pair.nodes[node]?.statuses.first { $0.peer == peer }?.refusal?.explanation
@@ -13,7 +13,7 @@ struct OlderPeerTests {
 
     @Test(
         "get no link, and both sides keep logging the formats, whichever side dials",
-        arguments: [2, 3, 4, 5] as [UInt8], [1, 2] as [UInt16])
+        arguments: [2, 3, 4, 5, 6] as [UInt8], [1, 2] as [UInt16])
     func bothSidesLog(format: UInt8, place: UInt16) {
         let (older, newer) = (NodeID(place), NodeID(3 - place))
         let old = ClusterFormat(format)...ClusterFormat(format)
@@ -28,9 +28,9 @@ struct OlderPeerTests {
             #expect(Set(pair.learnt) == expected)
             #expect(
                 refusal(of: older, at: newer, in: pair)
-                    == "\(older) reads at most format \(format), this node needs formats 6 to 7:"
-                    + " \(older) runs release 0.7 or earlier. Either go back to that release"
-                    + " here and upgrade the cluster through 0.8 first, or stop all nodes and"
+                    == "\(older) reads at most format \(format), this node needs formats 7 to 8:"
+                    + " \(older) runs release 0.8 or earlier. Either go back to that release"
+                    + " here and upgrade the cluster through 0.9 first, or stop all nodes and"
                     + " start this program on all of them")
         }
     }
@@ -52,7 +52,7 @@ struct OlderPeerTests {
         pair.pass(seconds: 1)
         #expect(
             refusal(of: NodeID(1), at: NodeID(2), in: pair)
-                == "n1 reads formats 1 to 5, this node needs format 7: install the same program on"
+                == "n1 reads formats 1 to 5, this node needs format 8: install the same program on"
                 + " both")
     }
 

@@ -116,11 +116,9 @@ import ZooKeeperWire
     }
 
     @Test(
-        "the target of a move fails, and is gone when the group's leader has confirmed the voters",
-        arguments: [ClusterFormat.sixth, .seventh])
-    func redirection(format: ClusterFormat) throws {
+        "the target of a move fails, and is gone when the group's leader has confirmed the voters")
+    func redirection() throws {
         var world = World.running(1...3, shards: 2)
-        world.set(RookeryPaths.format, FormatTable(format).encoded())
         world.join(4)
         world.run(for: .seconds(20))
         #expect(world.held(4) == 1)
@@ -128,7 +126,7 @@ import ZooKeeperWire
         try world.order(.leaving, for: 4)
         // The wait outlasts the time for which the group avoids the target.
         world.run(for: .seconds(700))
-        #expect(world.tree.record(4)?.state == (format == .sixth ? .gone : .leaving))
+        #expect(world.tree.record(4)?.state == .leaving)
         world.follow(seconds: 2)
         #expect(world.tree.record(4)?.state == .gone)
     }
@@ -164,15 +162,10 @@ import ZooKeeperWire
             world.tree.groups.map { world.voters($0).count } == [3, replicas, replicas, replicas])
     }
 
-    @Test(
-        "a split is published when both successors lead, and its parent never returns",
-        arguments: [ClusterFormat.sixth, .newest])
-    func split(format: ClusterFormat) throws {
+    @Test("a split is published when both successors lead, and its parent never returns")
+    func split() throws {
         var world = World.running(1...3, shards: 2)
-        world.set(RookeryPaths.format, FormatTable(format).encoded())
         try world.planSplit()
-        let recovery = GroupRecovery(era: Era(65_537), node: NodeID(1)).encoded()
-        world.tree.put(RookeryPaths.recovery(of: ReplicaGroupID(100)), recovery)
         world.tree.reportVoters(of: 2_000)
         world.tell()
         world.run(for: .seconds(5))
@@ -184,9 +177,6 @@ import ZooKeeperWire
         #expect(world.tree.group(100) != nil)
         try world.edit(2_001) { $0.parent = nil }
         world.follow(seconds: 2)
-        let inherited = world.tree.facts.znodes[RookeryPaths.recovery(of: ReplicaGroupID(2_001))]
-        // Since format 7, the successors' leaders store it.
-        #expect(inherited?.data == (format == .sixth ? recovery : nil))
         world.begin()
         world.set(RookeryPaths.partitions, "")
         world.follow(seconds: 2)

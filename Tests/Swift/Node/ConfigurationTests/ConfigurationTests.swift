@@ -391,7 +391,7 @@ private func problems(_ text: String) -> [String] {
     }
 
     @Test(
-        "the default of a related key follows a key that is given alone, in every format",
+        "the default of a related key follows a key that is given alone",
         arguments: [
             ("progressIntervalMilliseconds: 200", 200, 600),
             ("progressIntervalMilliseconds: 50", 50, 300),
@@ -399,11 +399,9 @@ private func problems(_ text: String) -> [String] {
             ("silenceMillisecondsMaximum: 9000", 1_000, 9_000),
         ])
     func relatedDefault(key: String, progress: Int, silence: Int) throws {
-        let given = try read(opening + "  delivery: { \(key) },\n}").settings.node.delivery
-        for delivery in [given.effective(in: .sixth), given.effective(in: .seventh)] {
-            #expect(delivery.progressInterval == .milliseconds(progress))
-            #expect(delivery.silenceMaximum == .milliseconds(silence))
-        }
+        let delivery = try read(opening + "  delivery: { \(key) },\n}").settings.node.delivery
+        #expect(delivery.progressInterval == .milliseconds(progress))
+        #expect(delivery.silenceMaximum == .milliseconds(silence))
     }
 
     @Test("a key together with its former name is an error that names both")

@@ -21,7 +21,7 @@ struct DeliveryStreamsTests {
         var router: RequestRouter<Int>
         let replicas = ReplicaSet(snapshotBytesPerSecondMaximum: 0)
 
-        init(accounts: ReplicaGroupID? = nil, format: ClusterFormat = .newest) {
+        init(accounts: ReplicaGroupID? = nil) {
             streams = DeliveryStreams(
                 own: own, groups: [group], accountsGroup: accounts, settings: DeliverySettings(),
                 at: start)
@@ -29,7 +29,6 @@ struct DeliveryStreamsTests {
             groups[group] = [NodeID(1), NodeID(2)]
             router = RequestRouter(
                 own: own, groups: groups, numberedFrom: 0, settings: RouterSettings())
-            streams.follow(format)
         }
 
         mutating func renew(at now: Instant) {
@@ -127,17 +126,15 @@ struct DeliveryStreamsTests {
         #expect(scene.lines() == ["interrupted after i4", "deliver", "through i20"])
     }
 
-    @Test(
-        "a silent leader is asked again for the same stream, and another leader is looked for",
-        arguments: [(ClusterFormat.sixth, Duration.milliseconds(300)), (.seventh, .seconds(3))])
-    func silentLeader(format: ClusterFormat, silence: Duration) throws {
-        var scene = Scene(format: format)
+    @Test("a silent leader is asked again for the same stream, and another leader is looked for")
+    func silentLeader() throws {
+        var scene = Scene()
         scene.subscribe()
         #expect(scene.streams.nextDeadline == Self.start + .milliseconds(300))
         scene.receive(from: nil, through: 4)
         _ = scene.lines()
         let deadline = try #require(scene.streams.nextDeadline)
-        #expect(deadline == Self.start + silence)
+        #expect(deadline == Self.start + .seconds(3))
         scene.renew(at: deadline)
         #expect(scene.lines() == ["find leader"])
         // What was on its way still counts.

@@ -13,12 +13,8 @@ struct MarkCallTests {
     private let chat: ChatID
     private let leader: Int
 
-    init() throws { try self.init(format: .newest) }
-
-    private init(format: ClusterFormat) throws {
-        var plans = Cluster.plans(3, shards: 2, replicas: nil) { _ in }
-        for node in plans.indices { plans[node].formats = .first...format }
-        cluster = try Cluster(plans: plans)
+    init() throws {
+        cluster = try Cluster(3, shards: 2)
         for number in 0..<12 { members.append(try cluster.register("member\(number)")) }
         chat = try cluster.createGroup(members[0], Array(members.dropFirst()), at: 0)
         _ = try cluster.post(1, "hello", to: chat, by: members[0], at: 0)
@@ -52,16 +48,6 @@ struct MarkCallTests {
         #expect((1...2).contains(entriesCount))
         let row = try cluster.perform("GET /v1/chats", by: members[11])["chats"]?.array?.first
         #expect(row?["read"] == 2)
-    }
-
-    @Test mutating func `have an entry each while a leader may be of release 0.8`() throws {
-        self = try Self(format: .sixth)
-        let before = lastIndex()
-        let sockets = try beginMarks(by: members)
-        cluster.pass(.milliseconds(100))
-        let entriesCount = lastIndex() - before
-        #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12))
-        #expect(entriesCount == 12)
     }
 
     @Test mutating func `fail only for the stranger among members`() throws {

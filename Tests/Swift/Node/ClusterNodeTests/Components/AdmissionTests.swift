@@ -77,7 +77,7 @@ struct AdmissionTests {
 
     @Test(
         "names the format of its links to a program that lacks it",
-        arguments: [3, 4, 5] as [UInt8], [ClusterFormat.fifth, .sixth, .seventh])
+        arguments: [3, 4, 5, 6] as [UInt8], [ClusterFormat.sixth, .oldestServed, .newest])
     func earlierProgram(newest: UInt8, format: ClusterFormat) {
         var (facts, caller) = (self.facts(with: NodeRecord(), format: format), self.caller)
         facts.ids = (ClusterID(origin: 0, nonce: 7), .unknown)
@@ -87,7 +87,7 @@ struct AdmissionTests {
 
     @Test(
         "admits the replacement of a lost node while the cluster waits for its upgrade",
-        arguments: [ClusterFormat.third, .fourth, .fifth])
+        arguments: [ClusterFormat.third, .fourth, .fifth, .sixth])
     func replacement(format: ClusterFormat) {
         let facts = facts(with: NodeRecord(caller), format: format)
         #expect(facts.decide(on: caller, of: node).answer == .admitted(facts.known))

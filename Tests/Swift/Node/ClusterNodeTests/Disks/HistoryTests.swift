@@ -23,14 +23,13 @@ struct HistoryTests {
         let chat: ChatID
         var texts: [String] = []
 
-        init(nodes: Int = 3, formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) throws {
-            var plans = Cluster.plans(nodes, shards: 1, replicas: min(nodes, 3)) {
+        init(nodes: Int = 3) throws {
+            let plans = Cluster.plans(nodes, shards: 1, replicas: min(nodes, 3)) {
                 $0.controller.balanceDelay = .seconds(3_600)
                 $0.replica.sealBytes = 600
                 $0.replica.keptEntries = 0
                 $0.history.runsMerged = 4
             }
-            for node in plans.indices { plans[node].formats = formats }
             cluster = try Cluster(plans: plans)
             anna = try cluster.register("anna")
             chat = try cluster.createGroup(anna, [try cluster.register("bert")], at: 0)
@@ -340,26 +339,34 @@ struct HistoryTests {
         #expect(story.cluster.nodes[1].files == files)
     }
 
-    /// Before format 7 the node cannot tell which of the two history files is its own.
-    @Test(.needsOptimizer, arguments: [ClusterFormat.sixth, .seventh])
-    func `of an abandoned history displaces nothing at a start`(format: ClusterFormat) throws {
-        var story = try Story(formats: ClusterFormat.supported.lowerBound...format)
-        let own = try #require(RunName(try story.oldestRun(at: 1)))
-        let other = HistoryFlush(lineage: own.last.lineage, number: own.last.number, stamp: 0)
-        let foreign = RunName(group: own.group, first: own.first, last: other).file
+    @Test(.needsOptimizer)
+    func `of an abandoned history displaces nothing at a start`() throws {
+        var story = try Story()
+        let foreign = Self.abandoned(like: try #require(RunName(try story.oldestRun(at: 1))))
         story.cluster.kill(1)
         story.cluster.nodes[1].files[foreign] = "entries"
-        guard format == .sixth else {
-            try story.cluster.start(1)
-            story.cluster.pass(.seconds(2))
-            #expect(story.runs(at: 1) == story.runs(at: 0))
-            return
-        }
-        let failure = #expect(throws: NodeStartFailure.self) { try story.cluster.start(1) }
+        try story.cluster.start(1)
+        story.cluster.pass(.seconds(2))
+        #expect(story.runs(at: 1) == story.runs(at: 0))
+    }
+
+    /// Format 6 has recorded no stamps, so the node cannot tell which of the two files is its own.
+    @Test func `of an abandoned history stops a start on flushes of format 6`() throws {
+        var cluster = try RecordedCluster(name: "format-6", format: .sixth).stopped()
+        let own = try #require(cluster.nodes[1].files.keys.compactMap { RunName($0) }.first)
+        let foreign = Self.abandoned(like: own)
+        cluster.nodes[1].files[foreign] = "entries"
+        let failure = #expect(throws: NodeStartFailure.self) { try cluster.start(1) }
         guard case .otherLineage(let file, let reason)? = failure else {
             Issue.record("the start ended with \(String(describing: failure))")
             return
         }
         #expect([own.file, foreign].allSatisfy { "\(file) \(reason)".contains($0.text) })
+    }
+
+    /// The name of a history file with the same flushes, but with another stamp.
+    private static func abandoned(like own: RunName) -> FileName {
+        let other = HistoryFlush(lineage: own.last.lineage, number: own.last.number, stamp: 0)
+        return RunName(group: own.group, first: own.first, last: other).file
     }
 }

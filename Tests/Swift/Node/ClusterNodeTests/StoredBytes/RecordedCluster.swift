@@ -65,8 +65,10 @@ struct RecordedCluster: CustomTestStringConvertible {
         RecordedCluster(name: "format-3", format: .third),
         RecordedCluster(name: "format-4", format: .fourth),
         RecordedCluster(name: "format-5", format: .fifth),
+        RecordedCluster(name: "format-6", format: .sixth),
         RecordedCluster(name: "halfway-4-to-5", format: .fourth, isHalfway: true),
         RecordedCluster(name: "halfway-5-to-6", format: .fifth, isHalfway: true),
+        RecordedCluster(name: "halfway-6-to-7", format: .sixth, isHalfway: true),
         RecordedCluster(name: "joined-3", format: .third, isJoined: true),
     ]
 

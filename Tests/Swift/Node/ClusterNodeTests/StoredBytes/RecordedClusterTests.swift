@@ -162,7 +162,7 @@ struct RecordedClusterTests {
         #expect(isUpgraded, "formats \(cluster.formats), rules \(rules)")
     }
 
-    /// Expects that all nodes serve the list in format 6, and that the operator can go on to 7.
+    /// Expects that all nodes serve the list in format 7, and that the operator can go on to 8.
     private func expectUpgraded(_ cluster: inout Cluster, serving list: RecordedCluster.List) throws
     {
         waitForUpgrade(&cluster, on: [0, 1, 2])

@@ -127,7 +127,7 @@ struct UpgradeTests {
             try cluster.install(Self.old, at: 0)
             Issue.record("started")
         } catch {
-            guard case .log(.otherFormat(_, 7, Self.old)) = error else {
+            guard case .log(.otherFormat(_, 8, Self.old)) = error else {
                 Issue.record("\(error)")
                 return
             }
@@ -148,7 +148,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 6, this node needs format 7")
+            "\($0)".contains("n1 reads format 7, this node needs format 8")
         }
         #expect(isRejected)
     }
@@ -238,7 +238,7 @@ struct UpgradeTests {
     }
 
     @Test(
-        "nodes can go back to format 6 until the upgrade is finished, also without a dead one",
+        "nodes can go back to format 7 until the upgrade is finished, also without a dead one",
         .needsOptimizer)
     func fromPreviousFormat() throws {
         var cluster: Cluster = try Self.olderCluster()
