@@ -1,4 +1,5 @@
-// Additions: optional fields that cluster format 3 and later formats have added to stored values.
+// Additions: optional fields that the cluster formats 3 to 7 have added to stored values. A new
+// field is an `AddedField` instead.
 //
 // A value that does not use the new field must keep the bytes of its older format. So the field is
 // written only if it is set, after a tag, and just before an existing boolean. A boolean is 0 or 1,

@@ -1,0 +1,51 @@
+import Base
+import Testing
+
+@Suite("Bytes of added fields")
+struct AddedFieldTests {
+    private struct Example: ByteCodable, Equatable {
+        var added: Bool? = true
+        var anchor = "a"
+
+        init() {}
+
+        func encode(into writer: inout ByteWriter) {
+            writer.write(added: .example, added, before: anchor)
+        }
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            (added, anchor) = try reader.read(added: .example)
+        }
+    }
+
+    /// A value in which the field is set. A new field does not compile without one.
+    private static func sample(of field: AddedField) -> any ByteCodable & Equatable {
+        switch field {
+        case .example: Example()
+        }
+    }
+
+    /// Checks that the value is read back, alone and twice in a list, and returns its bytes.
+    private static func checkedBytes<Value: ByteCodable & Equatable>(
+        of value: Value
+    ) throws -> Bytes {
+        #expect(try Value(decoding: value.encoded()) == value)
+        var writer = ByteWriter()
+        writer.write(list: [value, value])
+        var reader = ByteReader(writer.take())
+        #expect(try [Value](from: &reader) == [value, value] && reader.isAtEnd)
+        return value.encoded()
+    }
+
+    @Test("each field has a sample, which is read and written the same")
+    func bytes() throws {
+        var recording = FormatRecording()
+        for field in AddedField.allCases {
+            let bytes = try Self.checkedBytes(of: Self.sample(of: field))
+            let marker = [0xFF, UInt8(field.rawValue & 0xFF), UInt8(field.rawValue >> 8), 0xFF]
+            #expect(bytes.array.firstRange(of: marker) != nil, "the sample does not set \(field)")
+            recording.add("\(field)", bytes)
+        }
+        try recording.compare(with: "added-fields.txt", of: .eighth)
+    }
+}
