@@ -9,8 +9,9 @@ import TestSupport
 /// Each `.txt` file has a name and hexadecimal digits on each line, `log` the files of a small log,
 /// and `node` the data directory of a cluster of one node, in which people wrote to each other.
 /// Those of format 1 were written by commit 66b1e09, those of format 4 by 3137a75d, those of
-/// format 5 by b5b12212, and those of format 6 by 4b6ee93e. With `REWRITE=1` tests write those of
-/// the newest format anew; commit only a difference that you can explain.
+/// format 5 by b5b12212, those of format 6 by 4b6ee93e, and those of format 7 by d6506c7f5. With
+/// `REWRITE=1` tests write those of the newest format anew; commit only a difference that you can
+/// explain.
 struct FormatCorpus {
     static let isRewriting = ProcessInfo.processInfo.environment["REWRITE"] == "1"
 

@@ -10,7 +10,7 @@ import Testing
 /// Begins with the data directory of a killed node of a release. Ben has archived a chat. After the
 /// last snapshot, Anna has mentioned him in a message and replied to it, so the node must apply
 /// these two commands by the rules of that release.
-@Suite("The upgrade from formats 4 to 6")
+@Suite("The upgrade from formats 4 to 7")
 struct ReleasedDirectoryTests {
     /// The answers that the release gave.
     struct Directory: CustomTestStringConvertible {
@@ -34,6 +34,9 @@ struct ReleasedDirectoryTests {
             isArchived: false, threadsCount: 1),
         Directory(
             format: .sixth, id: "0000000000000000-35dfd14853883ce3", chat: 1, head: 10,
+            isArchived: false, threadsCount: 1),
+        Directory(
+            format: .seventh, id: "0000000000000000-ebfac60381fc566f", chat: 1, head: 10,
             isArchived: false, threadsCount: 1),
     ]
 
