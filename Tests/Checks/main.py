@@ -32,7 +32,7 @@ CI_MINUTES = 50
 PROCESSORS_COUNT = len(os.sched_getaffinity(0))
 GATE = ["format", "manual", "nodes", "seeds/first", "seeds/further"]
 # These would let a unit test other programs, or do less work, than its result says.
-IGNORED_VARIABLES = "PROGRAMS MODULE TESTS PREVIOUS_DIR OLD_CHATNODE RELEASE LAST_RELEASE".split()
+IGNORED_VARIABLES = "PROGRAMS MODULE TESTS PREVIOUS_DIR RELEASE LAST_RELEASE".split()
 LONG_HELP = f"""\
 Runs each unit that has not passed on this commit: first those that failed, then
 those that never ran or were skipped, then those that passed longest ago. All

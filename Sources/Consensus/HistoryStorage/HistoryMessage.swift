@@ -36,9 +36,6 @@ public struct HistoryMessage: Hashable, Sendable {
         /// part: the part is in the S3 bucket, or was removed. Unlike with `gone`, a later flush
         /// may bring the part back to the disks.
         case unneeded(atFlush: UInt64)
-
-        // These two are sent only if the cluster format has the feature `damagedRunsLent`.
-
         /// Like `wantRun`, but a damaged history file will do if no intact one covers the flush.
         case wantAnyRun(flush: UInt64)
         /// Like `wantPiece`, but also of a damaged history file. The replica that asks checks each

@@ -221,7 +221,7 @@ public struct ControllerInstance: Sendable {
         guard let state = leading, let watch else { return nil }
         // Nodes do not serve a format below `oldestServed`, so no leader could carry a change out
         // until the cluster has upgraded.
-        guard tables.format ?? tables.facts.formatInUse >= .oldestServed else { return nil }
+        guard tables.isFormatServed else { return nil }
         let due = state.groupChangedAt + settings.groupChangeInterval
         guard now >= due else {
             deadlines.append(due)

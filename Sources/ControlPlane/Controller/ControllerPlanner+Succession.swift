@@ -46,6 +46,8 @@ extension ControllerPlanner {
     /// Deletes the assignment of a split group, once its successors have all its partitions and
     /// none of them names it as its parent any more.
     func retirement(_ tables: DecodedTables) -> ControllerChange? {
+        // A waiting cluster can go back to its release, which may still need the parent's znodes.
+        guard tables.isFormatServed else { return nil }
         let serving = Set(
             [tables.partitions, tables.accounts].flatMap { $0?.messageGroups ?? [] })
         for id in tables.groups.keys where !serving.contains(id) {

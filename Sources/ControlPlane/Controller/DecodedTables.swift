@@ -112,6 +112,9 @@ struct DecodedTables: Sendable {
         return (groups[group]?.partitions ?? whole).map { GroupShare(group, partitions: $0) }
     }
 
+    /// False while the cluster waits for its upgrade from an old format.
+    var isFormatServed: Bool { format ?? facts.formatInUse >= .oldestServed }
+
     /// A node that is missing from the node list counts as active.
     func state(of node: NodeID) -> NodeRecord.State { roster[node]?.state ?? .active }
 

@@ -49,7 +49,8 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
             "this node differs from the cluster in \(names.joined(separator: ", ")): copy that from"
                 + " a running node"
         case .full:
-            "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum)"
+            "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum),"
+                + " but fewer while it waits for its upgrade"
         case .seedsHangUp:
             "the seeds close each connection without an answer: they must be peer ports, with the"
                 + " same section tls, of nodes that run this release or the previous one"

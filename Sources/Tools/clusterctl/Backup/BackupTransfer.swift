@@ -156,9 +156,11 @@ struct BackupTransfer {
         // An attachment that a message uses may be missing because the captures do not fit
         // together, or because its owner has deleted it, as in most clusters. A second capture
         // tells the two apart (see `AttachmentCut`). It is not needed if all nodes kept the hold,
-        // because the hold also delays new uses of attachments.
+        // because the hold also delays new uses of attachments. A cluster whose format is not served
+        // may have nodes whose hold does not.
         hasAttachments =
-            session.wasHeldEverywhere || check.attachments.isComplete(after: attachments)
+            session.wasHeldEverywhere && check.format >= .oldestServed
+            || check.attachments.isComplete(after: attachments)
         attachments = check.attachments
         try target.choosePrevious(for: check)
         if target.previous != previous { history = HistoryTransfer(to: target) }

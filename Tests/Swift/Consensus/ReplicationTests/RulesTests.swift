@@ -201,9 +201,9 @@ struct RulesTests {
         cluster.carryOut(["a"], at: 0)
         let last = cluster.members[0].replica.applied
         // As a newer program would have written it.
+        let newer = MachineRules(version: MachineRules.newestVersion(in: .newest) + 1)
         let unknown = LogEntry(
-            index: last.next, term: Term(1), kind: .rules,
-            payload: RulesEntry(MachineRules(version: 7)).encoded())
+            index: last.next, term: Term(1), kind: .rules, payload: RulesEntry(newer).encoded())
         cluster.members[0].disk.record(.entries(ReplicaCluster.group, [unknown]))
         cluster.members[0].disk.wait(
             .kept(SnapshotPosition(index: .zero, term: .zero)))

@@ -162,6 +162,19 @@ import ZooKeeperWire
             world.tree.groups.map { world.voters($0).count } == [3, replicas, replicas, replicas])
     }
 
+    @Test("a split group is not retired while the cluster waits for its upgrade")
+    func waitingSplit() throws {
+        var world = World.running(1...3, shards: 2)
+        try world.planSplit()
+        world.set(RookeryPaths.format, FormatTable(.sixth).encoded())
+        for successor: UInt32 in [2_000, 2_001] { try world.edit(successor) { $0.parent = nil } }
+        world.follow(seconds: 4)
+        #expect(world.tree.partitions?.epoch == 2 && world.tree.group(100) != nil)
+        world.set(RookeryPaths.format, FormatTable(.oldestServed).encoded())
+        world.follow(seconds: 2)
+        #expect(world.tree.group(100) == nil)
+    }
+
     @Test("a split is published when both successors lead, and its parent never returns")
     func split() throws {
         var world = World.running(1...3, shards: 2)

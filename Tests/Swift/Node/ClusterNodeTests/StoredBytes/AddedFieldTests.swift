@@ -18,10 +18,13 @@ struct AddedFieldTests {
         }
     }
 
-    /// A value in which the field is set. A new field does not compile without one.
-    private static func sample(of field: AddedField) -> any ByteCodable & Equatable {
+    /// A value in which the field is set, and the format that has added it. A new field does not
+    /// compile without them.
+    private static func sample(
+        of field: AddedField
+    ) -> (value: any ByteCodable & Equatable, format: ClusterFormat) {
         switch field {
-        case .example: Example()
+        case .example: (Example(), .eighth)
         }
     }
 
@@ -39,13 +42,16 @@ struct AddedFieldTests {
 
     @Test("each field has a sample, which is read and written the same")
     func bytes() throws {
-        var recording = FormatRecording()
+        var recordings: [ClusterFormat: FormatRecording] = [:]
         for field in AddedField.allCases {
-            let bytes = try Self.checkedBytes(of: Self.sample(of: field))
+            let (value, format) = Self.sample(of: field)
+            let bytes = try Self.checkedBytes(of: value)
             let marker = [0xFF, UInt8(field.rawValue & 0xFF), UInt8(field.rawValue >> 8), 0xFF]
             #expect(bytes.array.firstRange(of: marker) != nil, "the sample does not set \(field)")
-            recording.add("\(field)", bytes)
+            recordings[format, default: FormatRecording()].add("\(field)", bytes)
         }
-        try recording.compare(with: "added-fields.txt", of: .eighth)
+        for (format, recording) in recordings {
+            try recording.compare(with: "added-fields.txt", of: format)
+        }
     }
 }
