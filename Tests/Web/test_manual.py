@@ -55,11 +55,6 @@ class Manual(Check):
             expect(tab.page.locator(selector)).to_be_visible()
             tab.wait_until(f"document.querySelector('{selector}').naturalWidth > 0")
 
-    def test_an_old_anchor_of_the_manual_leads_to_its_section(self) -> None:
-        page = self.new_tab(url=f"{self.cluster.url}/docs/protocol#put-v1blocksid").page
-        expect(page).to_have_url(f"{self.cluster.url}/docs/calls#put-v1blocksid")
-        expect(page.get_by_role("heading", name="PUT /v1/blocks/{id}")).to_be_in_viewport()
-
     def test_the_keyboard_scrolls_code_in_the_manual(self) -> None:
         address = f"{self.cluster.url}/docs/calls#get-v1devices"
         tab = self.new_tab(self.new_device(**PHONE), address)

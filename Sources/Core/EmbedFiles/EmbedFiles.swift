@@ -9,7 +9,7 @@ import PackagePlugin
 /// array, which compiles slowly.
 @main
 struct EmbedFiles: BuildToolPlugin {
-    private static let endings = ["css", "html", "js", "json", "md", "png", "svg", "txt"]
+    private static let endings = ["css", "html", "js", "json", "md", "png", "svg"]
     /// Writes each file as a raw string literal. The eight `#` around it keep quotes and
     /// backslashes in the file from ending it or being interpreted.
     private static let script = #"""

@@ -7,8 +7,6 @@ public import Base
 /// All links are relative, because a proxy may serve the node below a path.
 public struct ManualPages {
     private let index: MarkdownPage
-    /// Sections that have moved. Their old pages keep a link to the new place.
-    private let movedAnchors = MovedAnchor.all()
 
     public init() { index = MarkdownPage(Self.source(of: "index")) }
 
@@ -43,7 +41,6 @@ public struct ManualPages {
     /// - Parameter base: the relative path from the page's URL to the folder `/docs/`.
     private func page(_ name: String, base: String = "./") -> Bytes {
         let page = MarkdownPage(Self.source(of: name), base: base)
-        let moved = movedAnchors.filter { $0.page == name }.map { $0.link(base: base) }
         let html = """
             <!doctype html>
             <html lang="en">
@@ -64,7 +61,6 @@ public struct ManualPages {
             </header>
             <main>
             \(page.html)</main>
-            <div class="moved">\(moved.joined())</div>
             <nav id="all.pages" aria-label="Pages">\(navigation(from: name, page, base: base))</nav>
             </html>
 

@@ -15,39 +15,9 @@ import Testing
         try html(of: page).values(of: "id")
     }
 
-    /// The lines of a file, without its comments.
-    private func lines(of path: String) throws -> [String] {
-        try String(contentsOfFile: Repository.path(path), encoding: .utf8)
-            .split(separator: "\n").filter { !$0.hasPrefix("#") }.map(String.init)
-    }
-
     private var pages: [String] {
         Self.files.keys.filter { $0.hasSuffix(".md") }
             .map { String($0.dropFirst("/docs/".count).dropLast(".md".count)) }
-    }
-
-    /// The anchors of all pages, as `page#anchor`.
-    private func addresses() throws -> [String] {
-        try pages.flatMap { page in try anchors(of: page).map { "\(page)#\($0)" } }
-    }
-
-    @Test func `each released anchor is still on its page, or is forwarded`() throws {
-        let released = try lines(of: "Tests/Manual/released-anchors.txt")
-        #expect(released.count > 600)
-        let lost = Set(released).subtracting(try addresses()).sorted()
-        #expect(lost == [], "add them to Sources/Manual/moved-anchors.txt")
-    }
-
-    @Test func `each moved anchor is a link that leads directly to a heading`() throws {
-        let moves = try lines(of: "Sources/Manual/moved-anchors.txt")
-            .map { $0.components(separatedBy: " ") }
-        #expect(moves.count > 80)
-        let all = try addresses()
-        let headings = Set(all).subtracting(moves.map { $0[0] })
-        #expect(moves.filter { !headings.contains($0[1]) } == [])
-        #expect(moves.filter { move in all.count { $0 == move[0] } != 1 } == [])
-        let link = #"<a id="put-v1blocksid" href="./calls#put-v1blocksid">"#
-        #expect(try html(of: "protocol").contains(link))
     }
 
     @Test func `the side bar has the headings of the index, and each page once`() throws {

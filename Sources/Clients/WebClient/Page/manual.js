@@ -1,5 +1,4 @@
-// The search of the manual at /docs, and the way to sections that have moved. The search reads the
-// pages themselves, so nodes keep no index.
+// The search of the manual at /docs. It reads the pages themselves, so nodes keep no index.
 import { enhanceCode } from "./manual/code-blocks.js";
 
 /** @typedef {{ page: string, heading: string, address: string, text: string }} Section */
@@ -160,15 +159,7 @@ function followAttention({ target }) {
   panel.hidden = !isInside || field.value.trim() === "";
 }
 
-/** The old anchor of a section that has moved is a link to its new place. */
-function followMovedSection() {
-  const link = document.getElementById(location.hash.slice(1));
-  if (link instanceof HTMLAnchorElement) location.replace(link.href);
-}
-
 document.querySelectorAll("pre").forEach(enhanceCode);
-followMovedSection();
-window.addEventListener("hashchange", followMovedSection);
 field.addEventListener("input", search);
 results.addEventListener("click", () => (panel.hidden = true));
 document.addEventListener("keydown", handleKey);
