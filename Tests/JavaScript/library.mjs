@@ -675,14 +675,14 @@ check("a back end's answer is streamed into a group of others", async () => {
   assert.deepEqual([stored.text, stored.client_id], ["The ferry", client_id]);
 });
 
-check("a streamed answer outlasts a node without the call, and many refusals", async () => {
+check("a streamed answer outlasts the refusal of its signals, and many of its message", async () => {
   const { anna, bot, chat } = await chatWithBot();
   let [signals, posts] = [0, 0];
   const refused = new Promise((resolve) => {
     network = (url, request) => {
       if (url.endsWith("/signals")) {
         resolve((signals += 1));
-        return refusal(404, "unknown_op");
+        return refusal(403, "not_allowed");
       }
       if (!url.endsWith("/messages") || ++posts > 5) return realFetch(url, request);
       return rateLimit(80);
@@ -889,15 +889,4 @@ check("a key package is claimed once, and then that of last resort", async () =>
   const other = Uint8Array.of(3);
   await ben.sealed.storeKeys({ packages: [other], suite: 2, expires: Date.now() + timeout });
   assert.deepEqual((await anna.sealed.claimKeys([ben.user], { suite: 2 }))[0].package, other);
-});
-
-check("a node that ignores expiry or sealing does not pass unnoticed", async () => {
-  const { anna, ben, chat } = await pair();
-  network = (url, request) => {
-    const body = request.body?.replace('"expire_s"', '"slow_s"').replace('"sealed"', '"other"');
-    return realFetch(url, { ...request, body });
-  };
-  await assert.rejects(anna.chats.setExpiry(chat, 60), { code: "unknown_op", field: "expire_s" });
-  const creation = anna.chats.createGroup({ members: [ben.user], sealed: true });
-  await assert.rejects(creation, { code: "unknown_op", field: "sealed" });
 });

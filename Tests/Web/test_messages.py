@@ -105,22 +105,10 @@ class Messages(Check):
         expect(tab.page.locator(".reaction")).to_have_text(["👍1"])
         self.assertTrue(bubble.evaluate("(node) => node.isConnected"), "it was drawn again")
 
-    def test_a_refused_edit_is_kept_and_a_missing_feature_is_hidden(self):
-        def refuse_reactions(frame):
-            if frame["op"] != "react":
-                return frame
-            return frames.push(op="error", id=frame["id"], code="unknown_op", retry="no")
-
-        device = self.new_device()
-        frames = FrameFilter(device)
-        frames.outgoing = refuse_reactions
+    def test_a_refused_edit_is_kept(self):
         seq = self.anna.send(self.chat, "Hello")
-        tab = self.log_in(self.anna, self.chat, device)
-        for key in ("Shift+Tab", "+", "Enter"):
-            tab.press(key)
-        expect(tab.alert).to_contain_text("This server does not have that feature yet.")
-        expect(tab.button("Reply")).to_be_visible()
-        expect(tab.button("React")).to_have_count(0)
+        tab = self.log_in(self.anna, self.chat)
+        tab.press("Shift+Tab")
         tab.press("e")
         expect(tab.field).to_have_value("Hello")
         self.anna.change(self.chat, "delete", seq)

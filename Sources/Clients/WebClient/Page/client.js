@@ -33,7 +33,7 @@
  *     threads     chat        what is unread or followed in this chat's threads may have changed
  *     receipts    chat        the positions of other members moved
  *     account     change      another log-in began, or changed the account: "login", "email", ...
- *     features                the answers of `client.supports` changed
+ *     features                `client.supports("directory")` changed
  *     frame       frame       any frame that is not an answer, such as `signal` and `data`
  *     reset                   the cluster asked the client to discard its chats
  *     error       error       work in the background failed; logged if nothing listens
@@ -51,7 +51,6 @@ import { Drafts } from "./client/drafts.js";
 import { RookeryError } from "./client/errors.js";
 import { Events } from "./client/events.js";
 import { Expiry } from "./client/expiry.js";
-import { Features } from "./client/features.js";
 import { Front } from "./client/front.js";
 import { Groups } from "./client/groups.js";
 import { StoredHistory } from "./client/history.js";
@@ -155,9 +154,9 @@ class Client {
       events,
       createConnection: (report) => new Connection({ account, hello, report }),
     });
-    const [server, features] = [new Requests(link, events), new Features(events)];
+    const server = new Requests(link, events);
     const expiry = new Expiry({ events, link, store });
-    const context = { user: account.user, events, store, link, server, features, expiry };
+    const context = { user: account.user, events, store, link, server, expiry };
     this.#context = context;
     context.marks = new Marks(context);
     context.partials = new PartialAnswers(events, this);
@@ -212,12 +211,11 @@ class Client {
   }
 
   /**
-   * `false` once the node of this session has answered `unknown_op` for the feature: "edit",
-   * "delete", "react", "pin", "groups", "invites", "reports", "requests", "bans", "uploads",
-   * "sealed" or "security". "directory" is also `false` once a search has found it turned off.
+   * `false` for "directory" once a search of this session has found it turned off. Every cluster
+   * has the other features.
    */
   supports(feature) {
-    return this.#context.features.has(feature);
+    return feature !== "directory" || !this.#context.isDirectoryOff;
   }
 
   /** Listens to one of the events at the top of this file. Returns a function that stops it. */
@@ -326,8 +324,7 @@ class Client {
 
   /** Reports `{chat, seq}` or `{user}` to the operator, with a `reason` and an optional `text`. */
   async report(report) {
-    const answer = this.call("POST", "/v1/reports", report);
-    return (await this.#context.features.use("reports", answer)).report;
+    return (await this.call("POST", "/v1/reports", report)).report;
   }
 
   /** Sends `data` to the connected devices of the chat's members, or of the users in `to`. */

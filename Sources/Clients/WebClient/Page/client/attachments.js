@@ -122,8 +122,7 @@ export class Attachments {
   }
 
   #call(method, path) {
-    const { features, server } = this.#context;
-    return features.use("uploads", server.call(method, `/v1/attachments${path}`));
+    return this.#context.server.call(method, `/v1/attachments${path}`);
   }
 
   async #repeat(signal, position, transfer) {
@@ -159,8 +158,6 @@ export class Attachments {
       signal: deadlineSignal(TRANSFER_MILLISECONDS, ends),
     });
     if (response.ok) return response;
-    // Older nodes advise against repeating a request that was too slow.
-    if (response.status === 408) throw RookeryError.offline("the request took too long");
     if (response.status === 416) throw new RookeryError({ code: "not_found", retry: "no" });
     // The error pages of proxies are not JSON, and count as a lost connection.
     const error = new RookeryError(await response.json());

@@ -184,7 +184,7 @@ export class BackEnd {
         const [body, timeout] = [{ name: PARTIAL_SIGNAL, data }, PARTIAL_CALL_MILLISECONDS];
         isReady = false;
         const sent = endpoints.fetch("POST", `${path}/signals`, { body, token, timeout });
-        // A lasting refusal ends the signals. An older node, for example, lacks the call.
+        // A lasting refusal ends the signals.
         isReady = await sent.then(() => true, (error) => error.isTemporary);
       },
       store: (text) => {

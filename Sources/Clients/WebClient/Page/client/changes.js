@@ -119,7 +119,7 @@ export function withoutContent(entry) {
 /** The cluster adds no entry for a reaction that changes nothing, so each one counts. */
 function reactionsAfter({ emoji, from, on }, reactions, user) {
   const known = findReaction(reactions, emoji);
-  // Before format 3, the cluster takes a second spelling for a change.
+  // A log from before format 3 can have a user's reaction twice, in two spellings.
   if (on && known?.users?.includes(from)) return reactions;
   const users = (known?.users ?? []).filter((other) => other !== from);
   if (on) users.splice(from === user ? 0 : users.length, 0, from);

@@ -1,5 +1,4 @@
 import { isChange, isHandshake, isUnreadableEdit } from "./changes.js";
-import { RookeryError } from "./errors.js";
 import { activityTime, mentionsUser, newestMessageOf, previewOf, unreadOf } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
 import { coalesced } from "./timing.js";
@@ -164,19 +163,19 @@ export class Chats {
 
   /** Accepts a chat whose row has `request` or `declined`. */
   async accept(chat) {
-    await this.#answer("POST", `/v1/chats/${chat}/accept`);
+    await this.#context.server.call("POST", `/v1/chats/${chat}/accept`);
     await this.refresh(chat);
   }
 
   /** Leaves a requested group. A direct chat stays in the list, with `declined`. */
   async decline(chat) {
-    await this.#answer("POST", `/v1/chats/${chat}/decline`);
+    await this.#context.server.call("POST", `/v1/chats/${chat}/decline`);
     await this.refresh(chat);
   }
 
   /** Declines all requests of a user, also that for a friendship. */
   async declineAll(user) {
-    await this.#answer("DELETE", `/v1/requests/${user}`);
+    await this.#context.server.call("DELETE", `/v1/requests/${user}`);
     this.#syncSoon();
   }
 
@@ -192,8 +191,7 @@ export class Chats {
   /** Lets later messages expire after so many seconds. 0 turns that off. */
   async setExpiry(chat, expire_s) {
     if (!Number.isSafeInteger(expire_s)) throw new TypeError("the seconds must be an integer");
-    const answer = await this.#context.server.call("PATCH", `/v1/chats/${chat}`, { expire_s });
-    if (answer.expire_s !== expire_s) throw RookeryError.ignored("expire_s");
+    await this.#context.server.call("PATCH", `/v1/chats/${chat}`, { expire_s });
     await this.refresh(chat);
   }
 
@@ -248,15 +246,9 @@ export class Chats {
   }
 
   async #create(body) {
-    const { chat, sealed } = await this.#context.server.call("POST", "/v1/chats", body);
-    if (body.sealed && !sealed) throw RookeryError.ignored("sealed", { chat });
+    const { chat } = await this.#context.server.call("POST", "/v1/chats", body);
     await this.refresh(chat);
     return chat;
-  }
-
-  #answer(method, path) {
-    const { features, server } = this.#context;
-    return features.use("requests", server.call(method, path));
   }
 
   #outdate(isAffected) {

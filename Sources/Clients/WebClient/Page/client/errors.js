@@ -13,12 +13,6 @@ export class RookeryError extends Error {
     return new RookeryError({ code: "offline", retry: "reconnect", message });
   }
 
-  /** A node of an earlier release passes over the fields that it does not know. */
-  static ignored(field, details = {}) {
-    const message = `the node has ignored "${field}": the cluster needs an upgrade`;
-    return new RookeryError({ code: "unknown_op", retry: "no", field, message, ...details });
-  }
-
   /** Whether the same request may succeed later. */
   get isTemporary() {
     return ["same", "reconnect", "elsewhere"].includes(this.retry);

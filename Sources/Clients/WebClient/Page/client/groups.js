@@ -1,5 +1,3 @@
-import { RookeryError } from "./errors.js";
-
 /** `client.groups`: what admins do in a group, and joining one through an invite. */
 export class Groups {
   #context;
@@ -13,44 +11,41 @@ export class Groups {
   }
 
   /** Changes `title`, `avatar`, `about`, `post` ("all" or "admins") or `slow_s`. */
-  async change(chat, changes) {
-    const answer = await this.#call("groups", "PATCH", `/v1/chats/${chat}`, changes);
-    const isIgnored = changes.expire_s !== undefined && answer.expire_s !== changes.expire_s;
-    if (isIgnored) throw RookeryError.ignored("expire_s");
-    return answer;
+  change(chat, changes) {
+    return this.#call("PATCH", `/v1/chats/${chat}`, changes);
   }
 
   /** Keeps a member from writing until a time. 0 ends the silence. */
   silence(chat, user, until) {
     const path = `/v1/chats/${chat}/members/${user}`;
-    return this.#call("groups", "PUT", path, { silenced_until: until });
+    return this.#call("PUT", path, { silenced_until: until });
   }
 
   /** Removes a user, who cannot return through an invite. Adding the user lifts the ban. */
   ban(chat, user) {
-    return this.#call("groups", "DELETE", `/v1/chats/${chat}/members/${user}?ban=true`);
+    return this.#call("DELETE", `/v1/chats/${chat}/members/${user}?ban=true`);
   }
 
   /** Resolves to `[{user, time}]`, the newest first. */
   async bans(chat) {
-    const { bans = [], people } = await this.#call("bans", "GET", `/v1/chats/${chat}/bans`);
+    const { bans = [], people } = await this.#call("GET", `/v1/chats/${chat}/bans`);
     this.#people.add(people);
     return bans;
   }
 
   liftBan(chat, user) {
-    return this.#call("bans", "DELETE", `/v1/chats/${chat}/bans/${user}`);
+    return this.#call("DELETE", `/v1/chats/${chat}/bans/${user}`);
   }
 
   /** Resolves to `[{invite, uses, expires}]`. */
   async invites(chat) {
-    return (await this.#call("invites", "GET", `/v1/chats/${chat}/invites`)).invites ?? [];
+    return (await this.#call("GET", `/v1/chats/${chat}/invites`)).invites ?? [];
   }
 
   /** Resolves to the code of a new invite. Without `uses` and `expires` it has no limit. */
   async createInvite(chat, { uses, expires } = {}) {
     const path = `/v1/chats/${chat}/invites`;
-    return (await this.#call("invites", "POST", path, { uses, expires })).invite;
+    return (await this.#call("POST", path, { uses, expires })).invite;
   }
 
   revokeInvite(invite) {
@@ -70,11 +65,10 @@ export class Groups {
   }
 
   #callInvite(method, invite) {
-    return this.#call("invites", method, `/v1/invites/${encodeURIComponent(invite)}`);
+    return this.#call(method, `/v1/invites/${encodeURIComponent(invite)}`);
   }
 
-  #call(feature, method, path, body) {
-    const { features, server } = this.#context;
-    return features.use(feature, server.call(method, path, body));
+  #call(method, path, body) {
+    return this.#context.server.call(method, path, body);
   }
 }

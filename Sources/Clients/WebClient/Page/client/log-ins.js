@@ -14,7 +14,7 @@ export class LogIns {
     this.#url = url.replace(/\/$/, "");
   }
 
-  /** @returns {Promise<LogInWays>} What the cluster offers. An older node refuses the call. */
+  /** @returns {Promise<LogInWays>} What the cluster offers. */
   ways() {
     return fetchJSON("GET", `${this.#url}/v1/logins`);
   }

@@ -1,5 +1,4 @@
 import { findReaction } from "./changes.js";
-import { RookeryError } from "./errors.js";
 
 /**
  * Deletes a user's messages and reactions in a chat, and resolves to their number. One request
@@ -34,11 +33,7 @@ export class Messages {
   /** Resolves to a page of a chat's messages without other entries. `position` is as in `get`. */
   async list(chat, position) {
     const request = { ...position, op: "get", chat, only: "messages" };
-    const { entries = [] } = await this.#context.server.request(request);
-    const isOutside = ({ thread }) => request.thread && thread !== request.thread;
-    if (entries.some(isOutside)) throw RookeryError.ignored("thread");
-    // Older nodes ignore `only`.
-    return entries.filter((entry) => entry.kind === "message");
+    return (await this.#context.server.request(request)).entries ?? [];
   }
 
   /**
@@ -83,7 +78,6 @@ export class Messages {
   }
 
   #write(op, { chat, seq }, fields) {
-    const { features, server } = this.#context;
-    return features.use(op, server.write({ op, chat, seq, ...fields }));
+    return this.#context.server.write({ op, chat, seq, ...fields });
   }
 }

@@ -39,7 +39,7 @@ export class OwnAccount {
 
   /** @param {Proof} [proof] */
   async removePassword(proof) {
-    await this.#secure("DELETE", "users/me/password", proof);
+    await this.#call("DELETE", "users/me/password", proof);
   }
 
   async devices() {
@@ -53,12 +53,12 @@ export class OwnAccount {
 
   /** @returns {Promise<LogIn[]>} */
   async logIns() {
-    return (await this.#secure("GET", "sessions")).sessions ?? [];
+    return (await this.#call("GET", "sessions")).sessions ?? [];
   }
 
   /** @type {(login: string, proof?: Proof) => Promise<void>} */
   async endLogIn(login, proof) {
-    await this.#secure("DELETE", `sessions/${encodeURIComponent(login)}`, proof);
+    await this.#call("DELETE", `sessions/${encodeURIComponent(login)}`, proof);
   }
 
   /** @param {Proof} [proof] */
@@ -92,43 +92,43 @@ export class OwnAccount {
   }
 
   async sendEmailCode() {
-    await this.#secure("POST", "users/me/email", {});
+    await this.#call("POST", "users/me/email", {});
   }
 
   /** @param {string} code */
   async confirmEmail(code) {
-    await this.#secure("PUT", "users/me/email", { code });
+    await this.#call("PUT", "users/me/email", { code });
   }
 
   /** @type {(proof?: Proof) => Promise<{secret: string, uri: string}>} */
   beginTOTP(proof) {
-    return this.#secure("POST", "users/me/totp", { ...proof });
+    return this.#call("POST", "users/me/totp", { ...proof });
   }
 
   /** @type {(otp: string, proof?: Proof) => Promise<string[]>} Resolves to the recovery codes. */
   async enableTOTP(otp, proof) {
-    return (await this.#secure("PUT", "users/me/totp", { ...proof, otp })).recovery_codes;
+    return (await this.#call("PUT", "users/me/totp", { ...proof, otp })).recovery_codes;
   }
 
   /** @param {Proof} [proof] */
   async disableTOTP(proof) {
-    await this.#secure("DELETE", "users/me/totp", proof);
+    await this.#call("DELETE", "users/me/totp", proof);
   }
 
   /** @returns {Promise<{id: string, issuer?: string, linked?: number}[]>} */
   async identities() {
-    return (await this.#secure("GET", "users/me/identities")).identities ?? [];
+    return (await this.#call("GET", "users/me/identities")).identities ?? [];
   }
 
   /** @type {(identity: Identity, proof?: Proof) => Promise<string>} */
   async link({ assertion, exchange }, proof) {
     const body = { ...proof, assertion, ...exchange };
-    return (await this.#secure("POST", "users/me/identities", body)).id;
+    return (await this.#call("POST", "users/me/identities", body)).id;
   }
 
   /** @type {(id: string, proof?: Proof) => Promise<void>} */
   async unlink(id, proof) {
-    await this.#secure("DELETE", `users/me/identities/${encodeURIComponent(id)}`, proof);
+    await this.#call("DELETE", `users/me/identities/${encodeURIComponent(id)}`, proof);
   }
 
   /** @returns {Promise<import("./log-ins.js").LogInWays>} */
@@ -149,10 +149,5 @@ export class OwnAccount {
   /** @type {(method: string, path: string, body?: object) => Promise<any>} */
   #call(method, path, body) {
     return this.#context.server.call(method, `/v1/${path}`, body);
-  }
-
-  /** @type {(method: string, path: string, body?: object) => Promise<any>} */
-  #secure(method, path, body) {
-    return this.#context.features.use("security", this.#call(method, path, body));
   }
 }

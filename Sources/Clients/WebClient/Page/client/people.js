@@ -1,4 +1,3 @@
-import { RookeryError } from "./errors.js";
 import { StableLists } from "./stable-lists.js";
 import { coalesced } from "./timing.js";
 
@@ -22,6 +21,8 @@ export class People {
     this.#fetchSoon = coalesced(events, 100, () => this.#fetchWanted());
     this.#saveSoon = coalesced(events, 100, () => store.put("people", this.#profiles));
     events.onSession(this.#fetchSoon);
+    // The operator may have turned the directory on.
+    events.onSession(() => this.#setDirectoryOff(false));
   }
 
   async restore() {
@@ -89,12 +90,9 @@ export class People {
     return { reach, presence, directory };
   }
 
-  /** Changes some of the `choices`. Throws `unknown_op` if an older node has ignored them. */
+  /** Changes some of the `choices`. */
   async choose(changes) {
     await this.#context.server.call("PATCH", "/v1/users/me", changes);
-    const stored = await this.choices();
-    if (Object.entries(changes).every(([name, value]) => stored[name] === value)) return;
-    throw new RookeryError({ code: "unknown_op", retry: "no" });
   }
 
   /** Fetches these profiles again. */
@@ -138,19 +136,26 @@ export class People {
   }
 
   async #askDirectory(words, cursor) {
-    const { server, features } = this.#context;
-    if (!words || !features.has("directory")) return {};
+    const { server, isDirectoryOff } = this.#context;
+    if (!words || isDirectoryOff) return {};
     try {
       const rest = cursor ? `&cursor=${encodeURIComponent(cursor)}` : "";
       const path = `/v1/users?q=${encodeURIComponent(words.toWellFormed())}${rest}`;
-      const page = await features.use("directory", server.call("GET", path), "not_allowed");
+      const page = await server.call("GET", path);
       this.#replace(page.users);
       return page;
     } catch (error) {
-      // The directory is off, the node has none, or no name can begin with these words.
-      if (!["not_allowed", "unknown_op", "invalid_field"].includes(error.code)) throw error;
+      // `invalid_field` says that no name can begin with these words.
+      if (error.code === "not_allowed") this.#setDirectoryOff(true);
+      else if (error.code !== "invalid_field") throw error;
       return {};
     }
+  }
+
+  #setDirectoryOff(isOff) {
+    if (Boolean(this.#context.isDirectoryOff) === isOff) return;
+    this.#context.isDirectoryOff = isOff;
+    this.#context.events.emit("features");
   }
 
   async #fetchWanted() {

@@ -7,7 +7,6 @@ import { fetchEntry } from "./excerpts.js";
 export class Sealed {
   #context;
   #outbox;
-  #hasFourthFormat = false;
 
   /**
    * @param {import("./waiting.js").Context} context
@@ -51,7 +50,6 @@ export class Sealed {
 
   /** @type {(chat: string, in_epoch: number, bytes: Uint8Array) => Promise<object>} */
   async propose(chat, in_epoch, bytes) {
-    await this.#requireFourthFormat();
     return this.sendConfirmed(chat, bytes, { in_epoch, proposal: true });
   }
 
@@ -67,7 +65,6 @@ export class Sealed {
   async commit(chat, epoch, bytes, given, { group_info: info, attachments } = {}) {
     if (!Number.isSafeInteger(epoch)) throw new TypeError("a commit's epoch must be an integer");
     const welcomes = given?.map(({ sealed, to }) => ({ sealed: toBase64(sealed), to }));
-    if (info) await this.#requireFourthFormat();
     const group_info = info && toBase64(info);
     return this.sendConfirmed(chat, bytes, { epoch, welcomes, group_info, attachments });
   }
@@ -102,26 +99,18 @@ export class Sealed {
    */
   async storeKeys({ packages, last_resort: last, suite, expires } = {}) {
     const body = { packages: packages?.map(toBase64), last_resort: last && toBase64(last) };
-    if (suite || expires) await this.#requireFourthFormat();
     const { device } = await this.#context.server.session();
     return this.#call("PUT", `/v1/devices/${device}/keys`, { ...body, suite, expires });
   }
 
   /** @type {(users: string[], options?: {suite?: number}) => Promise<object[]>} */
   async claimKeys(users, { suite } = {}) {
-    if (suite) await this.#requireFourthFormat();
     return withBytes((await this.#call("POST", "/v1/keys", { users, suite })).keys, "package");
-  }
-
-  /** An older node would ignore the new fields, so this makes a call that it does not know. */
-  async #requireFourthFormat() {
-    if (!this.#hasFourthFormat) await this.#context.server.call("GET", "/v1/threads?limit=1");
-    this.#hasFourthFormat = true;
   }
 
   /** @type {(method: string, path: string, body?: object) => Promise<any>} */
   #call(method, path, body) {
-    return this.#context.features.use("sealed", this.#context.server.call(method, path, body));
+    return this.#context.server.call(method, path, body);
   }
 }
 

@@ -217,7 +217,6 @@ export class Thread {
     const request = { op: "get", chat, thread, limit: PAGE_REPLIES, ...position };
     /** @type {{entries?: ThreadEntry[], head: number}} */
     const { entries = [], head } = await this.#context.server.request(request);
-    if (entries.some((entry) => entry.thread !== thread)) throw RookeryError.ignored("thread");
     return { page: statesAsOf(head, entries), head };
   }
 

@@ -8,7 +8,7 @@ import { prepareFile, refuseUnreadable } from "./pictures.js";
  * @typedef {{content: Record<string, any>, uploads: UploadState[], client_id?: string}} Parcel
  */
 
-/** Names no upload. So a tab with an older library cannot send the message without its files. */
+/** Holds the place of a file in `attachments` until it is uploaded. It names no upload. */
 const UNSENT_FILE_ID = "a-0000000000000000";
 
 /** The files of unsent messages. Each has its own key, so a message's change copies no bytes. */

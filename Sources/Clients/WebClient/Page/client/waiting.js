@@ -5,7 +5,6 @@
  * @property {import("./tabs.js").SharedConnection} link
  * @property {import("./requests.js").Requests} server
  * @property {import("./expiry.js").Expiry} expiry
- * @property {import("./features.js").Features} features
  * @property {Awaited<ReturnType<typeof import("./store.js").openStore>>} store
  */
 

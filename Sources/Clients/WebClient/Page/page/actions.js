@@ -21,7 +21,7 @@ export function messageActions(context, message) {
   const isDirect = client.chats.get(chat)?.kind === "direct";
   const isPinned = client.properties.get(chat).pins.includes(seq);
   const react = (at) => withScreens((screens) => screens.openReactionChoice(client, message, at));
-  const mayEdit = isOwn && client.supports("edit") && !writingLimit(client, chat).isBlocked;
+  const mayEdit = isOwn && !writingLimit(client, chat).isBlocked;
   const moderate = () => withScreens((screens) => screens.openReactionRemoval(client, message));
   const report = () =>
     withScreens((screens) => screens.openReport(client, t("this message"), { chat, seq }));
@@ -32,13 +32,11 @@ export function messageActions(context, message) {
   const erase = () => withScreens((screens) => screens.openMessageDeletion(client, message));
   const readers = () => withScreens((screens) => screens.openReaders(client, message));
   return [
-    client.supports("react") && !hides("reactions") &&
-      action("+", "emoji", t("React"), react, true),
+    !hides("reactions") && action("+", "emoji", t("React"), react, true),
     action("R", "reply", t("Reply"), () => context.reply(message), true),
     thread,
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
-    (isAdmin || isDirect) && client.supports("pin") &&
-      action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
+    (isAdmin || isDirect) && action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
     !hides("forward") && action("F", "forward", t("Forward"), forward),
     action("C", "copy", t("Copy text"), copy),
     !hides("links") &&
@@ -47,8 +45,8 @@ export function messageActions(context, message) {
     !isOwn && action("U", "person", t("Show profile"), () => showProfile(context, message.from)),
     isAdmin && message.reactions?.length > 0 && !hides("reactions") &&
       action("-", "emoji", t("Remove reactions"), moderate),
-    (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", t("Delete"), erase),
-    !isOwn && client.supports("reports") && action("!", "flag", t("Report"), report),
+    (isOwn || isAdmin) && action("Delete", "bin", t("Delete"), erase),
+    !isOwn && action("!", "flag", t("Report"), report),
   ].filter(Boolean);
 }
 

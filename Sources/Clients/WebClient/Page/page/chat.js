@@ -79,7 +79,7 @@ export class ChatView {
     const messages = this.#log ? [this.#log.pinned.node, this.#log.node] : sealedNotice();
     const parts = [header, line, messages, this.#request, this.#composer?.node];
     this.nodes = [element("div.chat", this.#composer?.dropListeners, parts), aside];
-    const names = ["chats", "people", "presence", "typing", "contacts", "properties", "features"];
+    const names = ["chats", "people", "presence", "typing", "contacts", "properties"];
     this.#stopListening = listen(client, names, redraw);
     this.#draw();
     // No signal tells of a change that an app has made, or that came while this page was offline.

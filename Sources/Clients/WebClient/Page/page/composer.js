@@ -273,7 +273,7 @@ export class Composer {
   }
 
   #goUp() {
-    const mayEdit = this.#client.supports("edit") && !this.#isBlocked && !this.#repliedEntry;
+    const mayEdit = !this.#isBlocked && !this.#repliedEntry;
     const own = mayEdit && this.#log.lastOwnMessage;
     if (own) showFailure(() => this.edit(own));
     else this.#log.focus();

@@ -99,7 +99,7 @@ export class MessageLog {
     this.node.oncopy = (event) => isFromCard(event) || this.#rows.copySelection(event);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
-    const names = ["chats", "people", "receipts", "status", "properties", "features", "threads"];
+    const names = ["chats", "people", "receipts", "status", "properties", "threads"];
     const redrawAll = () => {
       this.#rows.invalidate();
       this.#redraw();

@@ -37,7 +37,7 @@ export class Reactions {
         "aria-pressed": `${hasReacted(client, message, emoji)}`,
         "aria-label": `${name} ${count}: ${names}`,
         title: names,
-        disabled: isReadOnly || !client.supports("react"),
+        disabled: isReadOnly,
       });
       fillIfChanged(node, count, () => [element("bdi.line", name), `${count}`]);
       buttons.set(emoji, node);

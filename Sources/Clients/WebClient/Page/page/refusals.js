@@ -1,9 +1,6 @@
 import { isolated } from "./names.js";
 import { t } from "./texts.js";
 
-const needsUpgradeText = () =>
-  t("This server does not have that feature yet. It comes with an upgrade.");
-
 const commonRefusals = () => ({
   already_friends: t("You are friends already."),
   disabled: t("This account is disabled. Ask the operator of this server."),
@@ -17,7 +14,7 @@ const commonRefusals = () => ({
   revoked: t("This device was logged out. Log in again."),
   too_large: t("This is too long. Shorten it."),
   too_long: t("This is too long. Shorten it."),
-  unknown_op: needsUpgradeText(),
+  unknown_op: t("This server does not have that feature yet. It comes with an upgrade."),
   wrong_credentials: t("The name or the password is wrong."),
 });
 
@@ -31,12 +28,6 @@ const fieldRefusals = () => ({
   new: t("This password is too short, too long or too common."),
   seq: t("This message has been deleted."),
   thread: t("This thread is not available."),
-  // A cluster refuses these fields until its upgrade is finished.
-  directory: needsUpgradeText(),
-  expire_s: needsUpgradeText(),
-  presence: needsUpgradeText(),
-  reach: needsUpgradeText(),
-  user: needsUpgradeText(),
 });
 
 /** Says in words why something failed. `special` has better words for some codes. */

@@ -91,7 +91,7 @@ export class ChatDetails {
     }
     if (!partner) this.#members.draw();
     const relation = this.#client.contacts.relation(partner);
-    const state = [relation, properties.deletable, this.#client.supports("reports")];
+    const state = [relation, properties.deletable];
     fillIfChanged(this.#actions, state, () => this.#actionRows(partner, properties));
   }
 
@@ -114,16 +114,15 @@ export class ChatDetails {
 
   #drawDialogRows() {
     const [client, chat] = [this.#client, this.#chat];
-    const may = (feature) => isAdminOf(client, chat) && client.supports(feature);
+    const isAdmin = isAdminOf(client, chat);
     const entry = (name, label, open) => optionRow(name, label, () => open(client, chat));
-    fillIfChanged(this.#dialogRows, ["groups", "invites", "bans"].map(may), () => [
+    fillIfChanged(this.#dialogRows, isAdmin, () => [
       !this.#row.sealed && entry("clip", t("Pictures and files"), openChatFiles),
-      may("groups") && entry("pen", t("Edit group"), openGroupEditor),
-      may("invites") && !isFeatureHidden(this.node, "links") &&
+      isAdmin && entry("pen", t("Edit group"), openGroupEditor),
+      isAdmin && !isFeatureHidden(this.node, "links") &&
         unlessConfined(client, entry("link", t("Invite links"), openInvites)),
-      may("bans") && entry("lock", t("Bans"), openBans),
-      (may("groups") || partnerOf(this.#row)) &&
-        entry("timer", t("Disappearing messages"), openLifetime),
+      isAdmin && entry("lock", t("Bans"), openBans),
+      (isAdmin || partnerOf(this.#row)) && entry("timer", t("Disappearing messages"), openLifetime),
     ]);
   }
 

@@ -33,7 +33,6 @@ export function memberRows(client, chat, { user, role, silenced_until = 0 }) {
   }
   const ownRole = chats.get(chat)?.role;
   const mayRemove = ownRole === "owner" || (ownRole === "admin" && role === "member");
-  const mayModerate = mayRemove && client.supports("groups");
   const time = silenced_until > client.time && dateAndTime(silenced_until);
   return [
     time && factRow("waiting", t("Silenced until {time}.", { time })),
@@ -43,11 +42,11 @@ export function memberRows(client, chat, { user, role, silenced_until = 0 }) {
         : optionRow("shield", t("Make admin"), assign("admin")),
       optionRow("crown", t("Make owner"), transfer),
     ],
-    mayModerate && time && optionRow("sound", t("End silence"), endSilence),
-    mayModerate && !time && role === "member" &&
+    mayRemove && time && optionRow("sound", t("End silence"), endSilence),
+    mayRemove && !time && role === "member" &&
       optionRow("muted", t("Silence"), () => openSilence(client, chat, user)),
     mayRemove && dangerRow("removePerson", t("Remove from group"), remove),
-    mayModerate &&
+    mayRemove &&
       dangerRow("lock", t("Ban"), ban, t("This person leaves, and no link lets them back.")),
   ];
 }

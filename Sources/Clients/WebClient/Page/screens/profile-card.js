@@ -39,7 +39,7 @@ export function blockAndReportRows(client, user) {
   const isBlocked = client.contacts.relation(user) === "blocked";
   return [
     !isBlocked && dangerRow("ban", t("Block"), () => blockUser(client, user), blockConsequence()),
-    client.supports("reports") && dangerRow("flag", t("Report"), report),
+    dangerRow("flag", t("Report"), report),
   ];
 }
 

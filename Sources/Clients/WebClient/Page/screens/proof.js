@@ -38,24 +38,11 @@ export async function withProof(client, change) {
  * @returns {Promise<Result>}
  */
 export async function withProofFirst(client, change) {
-  const [own, logIns] = await Promise.all([client.account.fetch(), logInsIfListed(client)]);
-  if (!logIns) return withProof(client, change);
+  const [own, logIns] = await Promise.all([client.account.fetch(), client.account.logIns()]);
   if (own.password !== false) return askForPassword(client, own, change);
   const { began = 0, refreshed = began } = logIns.find(({ current }) => current) ?? {};
   const isFresh = refreshed === began && client.time - began < FRESH_LOG_IN_MILLISECONDS;
   return isFresh ? withProof(client, change) : askForNewLogIn(client);
-}
-
-/**
- * Resolves to `undefined` if the cluster is too old to list log-ins or to know proof.
- *
- * @param {import("../client.js").RookeryClient} client
- */
-export function logInsIfListed(client) {
-  return client.account.logIns().catch((error) => {
-    if (error.code !== "unknown_op") throw error;
-    return undefined;
-  });
 }
 
 /**

@@ -7,8 +7,6 @@ import { addressControls } from "./address.js";
 import { identityControls, linkIdentity } from "./identities.js";
 import { logInControls } from "./log-in-list.js";
 import { openDialog } from "./modals.js";
-import { optionRow } from "./option-rows.js";
-import { logInsIfListed } from "./proof.js";
 import { identityFromProvider, takeVisit, visitProvider } from "./providers.js";
 import { secondFactorControls } from "./second-factor.js";
 
@@ -21,21 +19,6 @@ import { secondFactorControls } from "./second-factor.js";
  */
 
 const OUTCOME_MILLISECONDS = 5000;
-
-/**
- * The way from the settings to the dialog. It appears once the cluster has shown that it can do so.
- *
- * @param {import("../client.js").RookeryClient} client
- */
-export function securityEntry(client) {
-  const open = optionRow("shield", t("Log-ins and security"), () => openSecurity(client));
-  open.hidden = true;
-  logInsIfListed(client).then(
-    (logIns) => (open.hidden = !logIns),
-    (error) => console.info("The settings for security need a connection.", error),
-  );
-  return open;
-}
 
 /** @param {import("../client.js").RookeryClient} client */
 export function openSecurity(client) {

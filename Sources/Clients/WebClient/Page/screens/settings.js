@@ -17,7 +17,7 @@ import { pictureChoice } from "./portraits.js";
 import { openAccountDeletion, openUploads, privacyControls } from "./privacy.js";
 import { announceProfile } from "./profiles.js";
 import { withProofFirst } from "./proof.js";
-import { securityEntry } from "./security.js";
+import { openSecurity } from "./security.js";
 import { openShortcuts } from "./shortcuts.js";
 
 export function openSettings(client) {
@@ -29,9 +29,9 @@ export function openSettings(client) {
     return profileControls(client, own, ways);
   });
   const accountRows = [
-    securityEntry(client),
+    optionRow("shield", t("Log-ins and security"), () => openSecurity(client)),
     passwordChange,
-    client.supports("uploads") && optionRow("file", t("Your uploads"), () => openUploads(client)),
+    optionRow("file", t("Your uploads"), () => openUploads(client)),
     optionRow("leave", t("Log out"), () => logOut(client)),
     dangerRow("bin", t("Delete account"), () => openAccountDeletion(client)),
   ];
