@@ -178,7 +178,7 @@ class Client {
     this.drafts = new Drafts(context);
     this.presence = new Presence(context, this.chats, this.contacts);
     this.typing = new Typing(context);
-    this.receipts = new Receipts(context, this.chats);
+    this.receipts = new Receipts(context);
     this.front = new Front(context);
     this.push = new Push(context);
     this.inbox = new Inbox(context, this.chats);

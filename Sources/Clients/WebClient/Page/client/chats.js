@@ -15,8 +15,6 @@ export class Chats {
   #people;
   #reader;
   #marks;
-  /** Before format 4: when to count a chat's mentions again, since some may have expired. */
-  #recountTimes = new Map();
   #rows = new Map();
   #sorted = null;
   #cursor;
@@ -41,8 +39,8 @@ export class Chats {
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
     events.onFrame("friend", ({ user }) => this.#outdate((row) => row.requested_by === user));
     events.on("blocks changed", () => {
-      // From format 4 on, `sync` returns all rows. Frames since then were judged by the old blocks.
-      this.#outdate((row) => (row.active ? row.isLive : row.mentions > 0));
+      // `sync` returns all rows. Frames since then were judged by the old blocks.
+      this.#outdate((row) => row.isLive);
       this.#syncSoon();
     });
     events.on("expiry", () => this.#expire());
@@ -270,30 +268,17 @@ export class Chats {
       if (entry !== given[name]) row = { ...row, [name]: entry };
     }
     // An earlier message may take the place of an expired one.
-    if (row.active && previewOf(row) !== previewOf(given)) {
+    if (previewOf(row) !== previewOf(given)) {
       row.recount = Math.min(row.recount ?? Infinity, expiry.time + RECOUNT_PAUSE_MILLISECONDS);
     }
     const isCleared = row.hidden_through !== this.get(row.chat)?.hidden_through;
     this.#rows.set(row.chat, row);
     if (isCleared) events.emit("cleared", row.chat);
-    if (row.active ? expiry.isDue(row.recount) : this.#areMentionsDue(given, row !== given)) {
+    if (expiry.isDue(row.recount)) {
       this.#stale.add(row.chat);
       if (link.isOnline) this.#syncSoon();
     }
     return row;
-  }
-
-  /** Before format 4, a row does not say when its mentions expire. */
-  #areMentionsDue(row, hasExpired) {
-    const { expiry } = this.#context;
-    const planned = this.#recountTimes.get(row.chat) ?? Infinity;
-    this.#recountTimes.delete(row.chat);
-    if (row.mentions === 0) return false;
-    const isDue = hasExpired || planned <= expiry.time;
-    const time = Math.min(isDue ? Infinity : planned, expiry.recountTime(row));
-    this.#recountTimes.set(row.chat, time);
-    // An answer that is on its way may have the old count, so the timer is set in any case.
-    return expiry.isDue(time) || isDue;
   }
 
   #receive(frame) {
@@ -369,7 +354,6 @@ export class Chats {
     const isNew = row.head !== this.get(row.chat)?.head;
     // A sync can bring more chats than a new session repeats, so their marks are calls.
     if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head);
-    this.#recountTimes.delete(row.chat);
     this.#keep(row);
     this.#stale.delete(row.chat);
     events.emit("row counted", row);

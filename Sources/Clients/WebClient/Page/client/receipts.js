@@ -3,7 +3,6 @@ import { coalesced } from "./timing.js";
 /** `client.receipts`: how far other members have received and read chats. */
 export class Receipts {
   #context;
-  #chats;
   /**
    * The highest `{delivered, read}` of any other member: "17" has those of chat 17, "17/3041" those
    * of one thread, and "17/all" the position that holds for all its threads.
@@ -14,9 +13,8 @@ export class Receipts {
   #wanted = [];
   #fetchSoon;
 
-  constructor(context, chats) {
+  constructor(context) {
     const { events } = (this.#context = context);
-    this.#chats = chats;
     this.#fetchSoon = coalesced(events, 150, () => this.#fetchNext());
     events.onFrame("receipt", (receipt) => {
       const { chat, thread = "all", thread_read: read } = receipt;
@@ -40,11 +38,10 @@ export class Receipts {
    * in the message's chat or thread once in each session, and then emits `receipts`.
    */
   state({ chat, seq, thread }) {
-    const isReply = thread && this.#chats.get(chat)?.active;
-    const place = isReply ? `${chat}/${thread}` : `${chat}`;
+    const place = thread ? `${chat}/${thread}` : `${chat}`;
     const hasPassed = (name, ...places) =>
       places.some((one) => this.#positions.get(one)?.[name] >= seq);
-    if (hasPassed("read", place, isReply && `${chat}/all`)) return "read";
+    if (hasPassed("read", place, thread && `${chat}/all`)) return "read";
     if (this.#context.link.isOnline && !this.#requested.has(place)) {
       this.#requested.add(place);
       this.#wanted.push(place);

@@ -1,7 +1,6 @@
 // How frames change a row of the chat list. Rows are never changed in place.
 //
-// A row has `active` from format 4 on. Before that, a chat has one read position, and all messages
-// of others count. `isLive` marks a row whose counts come from frames, and not from an answer.
+// `isLive` marks a row whose counts come from frames, and not from an answer.
 import { isChange, isDataChange, isHandshake, messageAfter } from "./changes.js";
 
 const PREVIEW_LENGTH = 200;
@@ -33,7 +32,7 @@ export function unreadOf({ unread = 0, replies_unread = 0 }) {
   return unread + replies_unread;
 }
 
-/** Edits, deletions and reactions do not make a chat more recent. */
+/** A row that a device has stored before format 4 lacks `active` until it is fetched again. */
 export function activityTime({ active, last, last_message }) {
   return active || (last_message && isChange(last) ? last_message : last)?.time;
 }
@@ -68,7 +67,7 @@ export function rowAfterRead(read, row, replies) {
   const next = isNew && row.kind === "group" ? answered(row) : row;
   if (read < row.head) return stale(next);
   const sum = (name) => replies.reduce((total, thread) => total + thread[name], 0);
-  const kept = replies && row.active && {
+  const kept = replies && {
     replies_unread: Math.max(sum("unread"), row.replies_unread ?? 0),
     replies_mentions: Math.max(sum("mentions"), row.replies_mentions ?? 0),
   };
@@ -77,8 +76,6 @@ export function rowAfterRead(read, row, replies) {
 
 function rowAfterCounts(frame, row, { mayBlock }) {
   const { read, unread, mentions = 0, replies_unread, replies_mentions, unread_more } = frame;
-  // Counts of threads tell that the cluster has been upgraded.
-  if (!row.active) return frame.thread || replies_unread ? stale(row) : rowAfterRead(read, row);
   // The counts of a frame include blocked senders and cleared messages.
   const mayBeTooHigh = unreadOf(frame) > 0 && (mayBlock() || row.hidden_through > 0);
   if (unread === undefined || read < row.read || mayBeTooHigh) return stale(row);
@@ -87,7 +84,7 @@ function rowAfterCounts(frame, row, { mayBlock }) {
   // Only this frame tells that the newest reply concerns the user.
   const reply = newestMessageOf(row);
   if (frame.thread_unread > 0 && reply?.thread === frame.thread && !reply.deleted) {
-    Object.assign(next, { preview: undefined, active: Math.max(row.active, reply.time) });
+    Object.assign(next, { preview: undefined, active: Math.max(activityTime(row), reply.time) });
   }
   return { row: next };
 }
@@ -137,17 +134,15 @@ function rowAfterEntry(entry, row, { user, hasBlocked }) {
   const next = { ...row, ...position };
   // A frame with counts follows each reply that concerns the user.
   const isLeftOut = isHandshake(entry) || hasBlocked(entry.from) || (entry.thread && !isOwn);
-  const isShown = isMessage && !(row.active && isLeftOut);
+  const isShown = isMessage && !isLeftOut;
   if (isShown && !isOwn && entry.seq > Math.max(row.read, row.hidden_through ?? 0)) {
     next.unread += 1;
     if (mentionsUser(entry, user) && !hasBlocked(entry.from)) next.mentions += 1;
   }
-  if (row.active) {
-    if (isShown) Object.assign(next, { preview: undefined, active: entry.time });
-    else if (isMessage) next.preview = previewOf(row) ?? {};
-    else next.preview &&= messageAfterChange(entry, row.preview);
-    if (isMessage && entry.expires) next.recount = Math.min(row.recount ?? Infinity, entry.expires);
-  }
+  if (isShown) Object.assign(next, { preview: undefined, active: entry.time });
+  else if (isMessage) next.preview = previewOf(row) ?? {};
+  else next.preview &&= messageAfterChange(entry, row.preview);
+  if (isMessage && entry.expires) next.recount = Math.min(row.recount ?? Infinity, entry.expires);
   if (isDataChange(entry)) {
     const { data } = entry.settings;
     next.data = Object.keys(data).length > 0 ? data : undefined;

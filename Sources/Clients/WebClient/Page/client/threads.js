@@ -58,7 +58,7 @@ export class Threads {
    */
   get(chat, thread) {
     const [row, state] = [this.#chats.get(chat), this.#states.get(`${chat}/${thread}`)];
-    if (row?.active && unreadOf(row) > 0 && !this.#counted.has(chat)) {
+    if (row && unreadOf(row) > 0 && !this.#counted.has(chat)) {
       this.#counted.set(chat, false);
       this.#countSoon();
     }
@@ -78,13 +78,13 @@ export class Threads {
   async fetch(chat, thread) {
     const isKnown = () => this.#current.has(this.#states.get(`${chat}/${thread}`) ?? {});
     if (isKnown()) return this.get(chat, thread);
-    const { active, kind } = this.#chats.get(chat) ?? {};
+    const row = this.#chats.get(chat);
     const { from, replies } = (await fetchEntry(this.#context, chat, thread)) ?? {};
     // Only the list tells of a thread that has no replies, or whose first message is hidden.
-    if (active && !replies) await this.#listAll({ chat });
+    if (row && !replies) await this.#listAll({ chat });
     const hasWritten = [from, ...(replies?.users ?? [])].includes(this.#context.user);
-    const following = hasWritten || Boolean(active && kind === "direct");
-    if (!isKnown()) this.#note({ chat, thread, ...(active && replies ? replies : { following }) });
+    const following = hasWritten || row?.kind === "direct";
+    if (!isKnown()) this.#note({ chat, thread, ...(replies ?? { following }) });
     return this.get(chat, thread);
   }
 
@@ -111,8 +111,7 @@ export class Threads {
    */
   markRead(chat, thread, seq) {
     const row = this.#chats.get(chat);
-    // Before format 4, a node would move the position of the whole chat.
-    if (!row?.active || !this.#context.marks.markRead(`${chat}/${thread}`, seq)) return;
+    if (!row || !this.#context.marks.markRead(`${chat}/${thread}`, seq)) return;
     if (seq >= row.head) this.#change(chat, thread, { read: seq, ...NOTHING_UNREAD });
   }
 

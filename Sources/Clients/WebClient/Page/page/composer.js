@@ -351,13 +351,11 @@ export class Composer {
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
     const files = [...recorded, ...(tray?.take() ?? [])];
-    // Before format 4, what she has seen of a thread would count for the whole chat.
-    const hasPosition = !this.#thread || this.#client.chats.get(this.#chat)?.active;
     const fields = {
       ...mentionFields(this.#members, text),
       reply_to: this.#repliedEntry?.seq,
       thread: this.#thread,
-      seen: (hasPosition && this.#log.lastVisibleSeq) || undefined,
+      seen: this.#log.lastVisibleSeq || undefined,
       threads: false,
     };
     const queued = this.#client.sendFiles(this.#chat, text, files, fields);

@@ -154,7 +154,7 @@ export class EntryRows {
     // A refusal must not hide in a thread that is closed.
     const waiting = unsent.filter((one) => one.content.thread === timeline.thread || one.error);
     return [...shown, ...waiting.map(asEntry), ...growing].map((entry) => {
-      const [kind, isOwn] = [shownKind(client, timeline, entry), entry.from === client.user];
+      const [kind, isOwn] = [shownKind(timeline, entry), entry.from === client.user];
       if (items.get(entry)?.kind !== kind) items.set(entry, { ...entry, kind, isOwn });
       return items.get(entry);
     });

@@ -16,16 +16,14 @@ function callsOn({ from, mentions, mention_all }, user) {
 }
 
 /**
- * "reply" and "expired" are lines in the place of bubbles. Before format 4, a thread opens only for
- * a user who can read its first message.
+ * "reply" and "expired" are lines in the place of bubbles.
  *
- * @type {(client: any, timeline: any, entry: LogEntry) => string}
+ * @type {(timeline: any, entry: LogEntry) => string}
  */
-export function shownKind(client, timeline, entry) {
+export function shownKind(timeline, entry) {
   if (entry.kind !== "message" || timeline.thread || entry.unsent) return entry.kind;
   if (entry.expired && !entry.replies) return "expired";
-  const opensAll = entry.thread && client.chats.get(timeline.chat)?.active;
-  return opensAll || timeline.isInThread(entry) ? "reply" : "message";
+  return entry.thread ? "reply" : "message";
 }
 
 /** @type {(entry: LogEntry, user: string) => boolean} Whether others join or leave. */
@@ -80,7 +78,7 @@ export function foldEntries({ client, timeline }, entries, isUnread) {
   /** @type {LogEntry[]} */
   const kept = [];
   /** @type {(entry: LogEntry | undefined, kind: string) => boolean} */
-  const is = (entry, kind) => entry !== undefined && shownKind(client, timeline, entry) === kind;
+  const is = (entry, kind) => entry !== undefined && shownKind(timeline, entry) === kind;
   const key = (/** @type {LogEntry} */ reply) => `${reply.thread} ${callsOn(reply, client.user)}`;
   const replies = entries.filter((entry) => entry.thread && !entry.deleted);
   const newest = new Map(replies.map((reply) => [key(reply), reply]));

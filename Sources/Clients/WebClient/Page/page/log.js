@@ -127,7 +127,7 @@ export class MessageLog {
     const { entries, unsent, hasNewer } = this.#timeline;
     if (hasNewer || unsent.length > 0) return undefined;
     const isOwn = ({ kind, from }) => kind === "message" && from === this.#client.user;
-    const hasBubble = (entry) => shownKind(this.#client, this.#timeline, entry) === "message";
+    const hasBubble = (entry) => shownKind(this.#timeline, entry) === "message";
     return entries.findLast((entry) => isOwn(entry) && !entry.deleted && hasBubble(entry));
   }
 
@@ -183,10 +183,7 @@ export class MessageLog {
   #showWanted() {
     const [timeline, seq] = [this.#timeline, this.#wantedSeq];
     const entry = timeline.entries.find((other) => other.seq === seq);
-    const kind = entry && shownKind(this.#client, timeline, entry);
-    // Before format 4, only the first message tells whether the user can open the thread.
-    const mayBeClosed = this.#client.isOnline && !this.#client.chats.get(timeline.chat).active;
-    if (kind === "reply" && mayBeClosed && !timeline.peek(entry.thread)) return;
+    const kind = entry && shownKind(timeline, entry);
     const isFolded = kind === "reply" || kind === "expired";
     const row = isFolded ? this.#rows.findFrom(seq) : this.#rows.find(seq);
     if (!row && !isFolded) return;
@@ -331,7 +328,7 @@ export class MessageLog {
     const known = new Set(timeline.entries.map(({ seq }) => seq));
     await timeline[load]();
     const added = timeline.entries.filter(({ seq }) => !known.has(seq));
-    if (added.some((entry) => shownKind(this.#client, timeline, entry) === "message")) {
+    if (added.some((entry) => shownKind(timeline, entry) === "message")) {
       left[load] = BARE_PAGES_MAXIMUM;
     } else if (added.some((one) => one.kind === "message" || isTurnover(one, this.#client.user))) {
       left[load] -= 1;

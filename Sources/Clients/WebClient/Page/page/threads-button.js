@@ -17,7 +17,7 @@ export class ThreadsButton {
 
   /** @param {Record<string, any>[]} rows The chats whose replies count. None hides the button. */
   draw(rows) {
-    const readable = rows.filter((row) => row.active && !row.sealed && !row.declined);
+    const readable = rows.filter((row) => !row.sealed && !row.declined);
     const unread = readable.reduce((total, row) => total + (row.replies_unread ?? 0), 0);
     const { count } = shownCounts({ unread });
     this.node.hidden = readable.length === 0;

@@ -7,7 +7,7 @@ import { t } from "../page/texts.js";
 import { dateAndTime, duration } from "../page/times.js";
 import { choiceField } from "./controls.js";
 import { confirmAction, openDialog } from "./modals.js";
-import { canRemoveMessages, offerMessageRemoval } from "./moderation.js";
+import { offerMessageRemoval } from "./moderation.js";
 import { dangerRow, factRow, optionRow } from "./option-rows.js";
 
 const SILENCE_SECONDS = [600, 3600, 86_400, 604_800];
@@ -29,7 +29,7 @@ export function memberRows(client, chat, { user, role, silenced_until = 0 }) {
   async function ban() {
     await groups.ban(chat, user);
     closeDialogs();
-    if (canRemoveMessages(client, chat)) offerMessageRemoval(client, chat, user);
+    offerMessageRemoval(client, chat, user);
   }
   const ownRole = chats.get(chat)?.role;
   const mayRemove = ownRole === "owner" || (ownRole === "admin" && role === "member");

@@ -20,7 +20,7 @@ export function openBans(client, chat) {
     const name = fullName(client, user);
     const onclick = () => offerMessageRemoval(client, chat, user);
     const label = t("Delete the messages of {name}", { name });
-    const removal = canRemoveMessages(client, chat) && iconButton("bin", label, { onclick });
+    const removal = iconButton("bin", label, { onclick });
     const content = [userCard(client, user, time && calendarDate(time)), removal];
     return { content, name, remove: () => client.groups.liftBan(chat, user) };
   }
@@ -28,17 +28,6 @@ export function openBans(client, chat) {
   const list = async () => [removalList((await client.groups.bans(chat)).map(item), texts)];
   const effect = element("small", t("No link lets these people into the group."));
   openDialog(t("Bans"), effect, loading(list));
-}
-
-/**
- * Whether the cluster can delete all messages of one sender. That came with format 4, like the
- * field `active` of rows.
- *
- * @param {import("../client.js").RookeryClient} client
- * @param {string} chat
- */
-export function canRemoveMessages(client, chat) {
-  return Boolean(client.chats.get(chat)?.active);
 }
 
 /**

@@ -36,10 +36,8 @@ export function openReaders(client, { chat, seq, thread }) {
   let shownCount = READER_ROWS_STEP;
 
   async function load() {
-    // Before format 4, a chat has one read position for all its threads.
-    const column = client.chats.get(chat)?.active && thread;
     const [receipts, own, { entries = [] }] = await Promise.all([
-      client.receipts.fetchThread(chat, column),
+      client.receipts.fetchThread(chat, thread),
       client.call("GET", "/v1/users/me"),
       client.call("GET", `/v1/chats/${chat}/messages?after=${seq}&limit=${JOIN_SEARCH_ENTRIES}`),
     ]);

@@ -86,7 +86,7 @@ export class ThreadView {
     fillIfChanged(this.#subtitle, words, () => {
       return excerptLine("span", first && `${words[0]} · `, words[1] || words[0]);
     });
-    const state = row.active && this.#client.threads.get(chat, this.first);
+    const state = this.#client.threads.get(chat, this.first);
     const label = state?.following ? t("Unfollow") : t("Follow");
     this.#follow.hidden = !state;
     fillIfChanged(this.#follow, label, () => label);
