@@ -299,7 +299,6 @@ class Elements(ElementCheck):
             ("one.assertion = () => Promise.reject('No session')", "No session"),
             (f"one.assertion = '{late}'", "could not log you in"),
             ("one.client = Promise.resolve()", '"client" must be'),
-            ("one.client = { chats: {}, outbox: {} }", "a library as new as"),
         ]:
             self.run_script(f"void ({script})")
             expect(tab.alert).to_contain_text(words)

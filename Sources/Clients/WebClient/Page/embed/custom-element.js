@@ -217,10 +217,6 @@ export class RookeryElement extends HTMLElement {
   async #show(client, isCurrent, subject) {
     if (!isCurrent()) return;
     if (!client.chats) throw new TypeError('"client" must be what connect() resolves to');
-    // The views need this method, which the libraries of earlier releases lack.
-    if (!client.outbox.live) {
-      throw new TypeError(`"client" must be from a library as new as ${fullAddress("client.js")}`);
-    }
     const { signal } = this.#lifetime;
     signal.addEventListener("abort", client.on("logout", this.#loseUser.bind(this)));
     await loadResources(this.#shadow);

@@ -173,9 +173,8 @@ export class ChatView {
     this.#drawRequest(row);
   }
 
-  /** An element may be given the client of an older library, which has no such list. */
   get #stoppableAnswers() {
-    return this.#client.typing.answers?.(this.chat).filter(({ stoppable }) => stoppable) ?? [];
+    return this.#client.typing.answers(this.chat).filter(({ stoppable }) => stoppable);
   }
 
   #stopAnswers() {

@@ -142,8 +142,7 @@ export class EntryRows {
     };
     const showsEnd = timeline.isFollowing || !timeline.hasNewer;
     const unsent = showsEnd ? timeline.unsent : [];
-    // An element may be given the client of an older library, which has no such list.
-    const growing = (timeline.partial ?? [])
+    const growing = timeline.partial
       .filter(({ thread }) => showsEnd && thread === timeline.thread)
       .map((answer) => ({ ...answer, kind: "message", isPartial: true }));
     const items = this.#itemsOfEntries;

@@ -95,8 +95,7 @@ function walkEmoji(event, search, choices) {
 }
 
 /**
- * @param {import("../client.js").RookeryClient} client An element may be given an older one, which
- *     cannot keep local values.
+ * @param {import("../client.js").RookeryClient} client
  * @param {import("../page/presses.js").Point} point
  * @param {(emoji: string) => void} choose
  */
@@ -106,7 +105,7 @@ export async function openEmoji({ data }, point, choose) {
   /** @param {Partial<EmojiHabits>} changes */
   function remember(changes) {
     Object.assign(habits, changes);
-    data.setLocal?.("rookery/emoji", habits).catch(console.warn);
+    data.setLocal("rookery/emoji", habits).catch(console.warn);
   }
   const list = element("div.palette");
   const query = () => search.value.trim().toLowerCase();
@@ -129,7 +128,7 @@ export async function openEmoji({ data }, point, choose) {
     remember({ used: recentEmoji([target.textContent, ...habits.used]) });
     choose(target.textContent);
   };
-  Object.assign(habits, await data.getLocal?.("rookery/emoji").catch(console.warn));
+  Object.assign(habits, await data.getLocal("rookery/emoji").catch(console.warn));
   tones.value = habits.tone;
   draw();
 }
