@@ -282,7 +282,7 @@ check("lists stay the same until a change, and their items never change", async 
   assert.deepEqual(seen.at(-1)[0][0], []);
 });
 
-check("lists of unsent messages find the object that send has returned", async () => {
+check("lists of unsent messages have copies of the object that send has returned", async () => {
   const { anna, chat } = await pair();
   const { seq } = await anna.sendConfirmed(chat, "Tea");
   const [timeline, thread] = [anna.open(chat), anna.openThread(chat, seq)];
@@ -290,14 +290,11 @@ check("lists of unsent messages find the object that send has returned", async (
   const [held] = anna.outbox.list();
   await next(anna, "outbox", () => sent.error);
   for (const list of [anna.outbox.list(), anna.outbox.list(chat), timeline.unsent, thread.unsent]) {
-    assert.ok(list.includes(sent) && list.includes(list[0]));
-    assert.deepEqual([list.indexOf(sent), list.lastIndexOf(sent)], [0, 0]);
-    assert.ok(!list.includes(sent, 1) && !list.includes(held) && !list.includes(undefined));
     assert.deepEqual(list, [{ ...sent }]);
   }
   assert.deepEqual([held.error, anna.outbox.live(held).error], [undefined, sent.error]);
   await anna.outbox.discard(sent);
-  assert.ok(!anna.outbox.list().includes(sent));
+  assert.deepEqual(anna.outbox.list(), []);
 });
 
 check("polling and files move to another node", async () => {

@@ -18,28 +18,11 @@ const HOLD_MILLISECONDS_MINIMUM = 1000;
 /** The message of each snapshot. */
 const snapshotOriginals = new WeakMap();
 
-/**
- * Lets a list find a message in place of its snapshot, since released programs call
- * `list().includes(sent)`. The methods are not enumerable, so the list still equals a plain array.
- *
- * @type {(list: any[]) => any[]}
- */
-function findingOriginals(list) {
-  for (const name of ["includes", "indexOf", "lastIndexOf"]) {
-    const value = (wanted, ...range) => {
-      const snapshot = wanted && list.find((item) => snapshotOriginals.get(item) === wanted);
-      return Array.prototype[name].call(list, snapshot ?? wanted, ...range);
-    };
-    Object.defineProperty(list, name, { value, configurable: true, writable: true });
-  }
-  return list;
-}
-
 /** The unsent messages that are not among these entries yet. */
 export function withoutArrived(messages, entries, user) {
   const own = entries.filter((entry) => entry.from === user);
   const arrived = new Set(own.map((entry) => entry.client_id).filter(Boolean));
-  return findingOriginals(messages.filter((message) => !arrived.has(message.client_id)));
+  return messages.filter((message) => !arrived.has(message.client_id));
 }
 
 /**
@@ -88,7 +71,7 @@ export class Outbox {
   /** The unsent messages of one chat or of all, the oldest first. */
   list(chat) {
     const snapshots = this.#queue(chat).map((message) => this.#snapshot(message));
-    return this.#lists.of(chat, findingOriginals(snapshots));
+    return this.#lists.of(chat, snapshots);
   }
 
   /** For an item of `list`, the object that `send` has returned. It follows all later changes. */
