@@ -15,13 +15,6 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
     /// The app has called `close`.
     case closed
 
-    /// The failure for a request's field that has had no effect, because a node of an earlier
-    /// release does not know it. The client notices that because the answer does not echo the
-    /// field.
-    static func ignored(_ field: String) -> ChatClientFailure {
-        .refused(.invalidField(field, "was ignored, since the cluster's upgrade is not finished"))
-    }
-
     /// The error code of `refused`; nil for the other cases.
     public var code: ErrorCode? {
         if case .refused(let report) = self { report.code } else { nil }

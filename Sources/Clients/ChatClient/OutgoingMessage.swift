@@ -21,8 +21,7 @@ public struct OutgoingMessage: Hashable, Sendable {
     /// it refuses the message with `versionConflict`.
     public var inEpoch: UInt64?
     /// Also moves the user's read position to this `seq`: in the message's thread if it has one,
-    /// and otherwise in the main conversation. During an upgrade, a node of release 0.5 moves the
-    /// positions in the whole chat.
+    /// and otherwise in the main conversation.
     public var seen: SequenceNumber?
 
     public init(

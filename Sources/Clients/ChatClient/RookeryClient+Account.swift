@@ -14,7 +14,6 @@ extension RookeryClient {
     public func changeAccount(
         _ change: ProfileRequest, proof: Proof
     ) async throws(ChatClientFailure) {
-        if change.privacy != PrivacyChange() { try await requirePrivacyCalls() }
         try await perform(.changeOwnUser, body: change.encoded().addingMembers(of: proof.encoded()))
     }
 

@@ -5,9 +5,6 @@ import ClientCore
 //
 // In these calls, `external` is the app's own id for a user or a chat. An *assertion* is a signed
 // token in which the app's server names a user, who can log in with it.
-//
-// `requireThreadCalls()` checks that the cluster has finished its upgrade to format 4. Older nodes
-// would ignore fields such as `data`.
 extension RookeryClient {
     /// Creates an account under the app's id. A retry returns the same user, and changes nothing.
     ///
@@ -31,7 +28,6 @@ extension RookeryClient {
         external: String, displayName: String? = nil, email: String? = nil, avatar: String? = nil,
         data: JSONValue?
     ) async throws(ChatClientFailure) -> UserID {
-        try await requireThreadCalls()
         let request: JSONValue = [
             "external": .text(external), "display_name": .text(ifAny: displayName),
             "email": .text(ifAny: email), "avatar": .text(ifAny: avatar), "data": data ?? .null,
@@ -60,7 +56,6 @@ extension RookeryClient {
 
     /// The chat with this id of the app. Nil if there is none, or if the key may not read it.
     public func findChat(external: String) async throws(ChatClientFailure) -> ConversationHead? {
-        try await requireThreadCalls()
         do {
             return try await perform("GET", "/v1/chats/ext:\(external.percentEncoded)")
                 .value(ConversationHead.self)
@@ -72,14 +67,12 @@ extension RookeryClient {
 
     /// Merges the fields of an object into the chat's `data`. A field that is null is removed.
     public func changeData(of chat: ChatID, _ fields: JSONValue) async throws(ChatClientFailure) {
-        try await requireThreadCalls()
         let request: JSONValue = ["data": fields]
         try await perform("PATCH", "/v1/chats/\(chat.digits)", request.encoded())
     }
 
     /// Merges the fields of an object into the user's `data`. A field that is null is removed.
     public func changeData(of user: UserID, _ fields: JSONValue) async throws(ChatClientFailure) {
-        try await requireThreadCalls()
         let request: JSONValue = ["data": fields]
         try await perform(.changeOwnUser, body: request.encoded()) { $0.onBehalfOf = user }
     }

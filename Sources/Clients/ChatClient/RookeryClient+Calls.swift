@@ -2,10 +2,6 @@ import ClientCore
 
 // Finds users, and creates and reads chats.
 //
-// A node of an earlier release ignores fields that it does not know. So calls with newer fields
-// first check that the cluster has finished its upgrade: `requirePrivacyCalls()` to format 3, and
-// `requireThreadCalls()` to format 4. They are named after calls that came with those formats.
-//
 // `keepHistory(of:)` tells the client's local storage, if it has one, to keep the chat's newest
 // messages.
 extension RookeryClient {
@@ -85,26 +81,17 @@ extension RookeryClient {
         _ request: ConversationRequest, external: String? = nil, onBehalfOf: UserID? = nil,
         data: JSONValue? = nil
     ) async throws(ChatClientFailure) -> ConversationAnswer {
-        var isSealed = false
-        if case .group(let group) = request {
-            guard group.settings.data == nil else {
-                throw .invalid("settings.data: use the parameter data")
-            }
-            isSealed = group.isSealed || group.settings.isSealed
+        if case .group(let group) = request, group.settings.data != nil {
+            throw .invalid("settings.data: use the parameter data")
         }
-        // A node of an earlier release would create a group chat without encryption.
-        if isSealed { try await requirePrivacyCalls() }
-        if data != nil { try await requireThreadCalls() }
         var body = request.encoded()
         for (name, value) in [("external", external.map(JSONValue.text)), ("data", data)] {
             guard let value else { continue }
             let member: JSONValue = [name: value]
             body = body.addingMembers(of: member.encoded())
         }
-        let answer = try await perform(.createChat, body: body) { $0.onBehalfOf = onBehalfOf }
+        return try await perform(.createChat, body: body) { $0.onBehalfOf = onBehalfOf }
             .value(ConversationAnswer.self)
-        guard answer.isSealed || !isSealed else { throw .ignored("sealed") }
-        return answer
     }
 
     /// One chat. Unlike an element of `chats()`, it has the pins and all settings of a group chat.
@@ -141,7 +128,8 @@ extension RookeryClient {
             // pages.
             let count = oldest == before ? min(limit, Page.limitMaximum) : Page.limitMaximum
             let position = oldest.map(PagePosition.before) ?? .newest
-            let page = try await page(of: chat, position, limit: count)
+            let page = try await perform(.onlyMessages(chat, position, limit: count))
+                .value(EntryPage.self)
             guard let first = page.entries.first else { break }
             newestFirst += page.entries.reversed().compactMap(ChatMessage.init)
             oldest = first.seq
@@ -186,7 +174,6 @@ extension RookeryClient {
         limit: Int = 50
     ) async throws(ChatClientFailure) -> EntryPage {
         guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
-        try await requirePrivacyCalls()
         keepHistory(of: chat)
         let filter =
             switch threads {
@@ -211,19 +198,5 @@ extension RookeryClient {
 
     func mark(_ chat: ChatID, _ marks: MarksRequest) async throws(ChatClientFailure) {
         try await perform("PUT", "/v1/chats/\(chat.digits)/marks", marks.encoded())
-    }
-
-    /// A page of messages only. A node of an earlier release refuses that filter, and the page then
-    /// has entries of all kinds.
-    private func page(
-        of chat: ChatID, _ position: PagePosition, limit: Int
-    ) async throws(ChatClientFailure) -> EntryPage {
-        do {
-            return try await perform(.onlyMessages(chat, position, limit: limit))
-                .value(EntryPage.self)
-        } catch {
-            guard case .refused(let report) = error, report.field == "only" else { throw error }
-        }
-        return try await entries(of: chat, position, limit: limit)
     }
 }

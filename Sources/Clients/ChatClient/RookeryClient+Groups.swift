@@ -16,12 +16,7 @@ extension RookeryClient {
         // End-to-end encryption can be chosen only when a group chat is created.
         guard !edit.settings.isSealed else { throw .invalid("sealed: \(GroupEdit.sealedRule)") }
         let body = GroupEditRequest(edit).encoded()
-        let answer = try await perform("PATCH", "/v1/chats/\(chat.digits)", body)
-            .value(GroupEditAnswer.self)
-        // A node of a release without expiry ignores the field, and does not echo it.
-        guard answer.expireSeconds == edit.settings.expireSeconds else {
-            throw .ignored("expire_s")
-        }
+        try await perform("PATCH", "/v1/chats/\(chat.digits)", body)
     }
 
     /// Deletes a chat for all its members. A server key with the rights `chats` and `members` may

@@ -51,7 +51,6 @@ extension RookeryClient {
     }
 
     public func changePrivacy(_ change: PrivacyChange) async throws(ChatClientFailure) {
-        try await requirePrivacyCalls()
         var request = ProfileRequest()
         request.privacy = change
         try await perform(.changeOwnUser, body: request.encoded())
@@ -98,20 +97,7 @@ extension RookeryClient {
 
     /// Like `deleteAccount(password:)`, but `proof` can also have the code of a second factor.
     public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
-        if proof.password != nil { try await requirePrivacyCalls() }
         try await perform(.deleteOwnUser, body: proof.encoded())
         end(.loggedOut)
-    }
-
-    /// Throws `unknown_op` until the cluster has finished its upgrade to format 3, which added the
-    /// calls for privacy.
-    ///
-    /// A node of an earlier release ignores the fields that it does not know, and reports success.
-    /// So a call that relies on a new field first makes a harmless call of that format, which lists
-    /// the user's uploads. Every node refuses that call until no older node is left.
-    func requirePrivacyCalls() async throws(ChatClientFailure) {
-        guard !hasPrivacyCalls else { return }
-        try await perform(.uploads(cursor: nil))
-        hasPrivacyCalls = true
     }
 }

@@ -13,13 +13,10 @@ extension RookeryClient {
         try await turnOnPush(provider: provider, token: token, options: PushOptions())
     }
 
-    /// With options, the call throws `unknown_op` until the cluster writes format 4, since nodes
-    /// of earlier releases would ignore them.
+    /// Like `turnOnPush(provider:token:)`, with options for the notifications.
     public func turnOnPush(
         provider: String, token: String, options: PushOptions
     ) async throws(ChatClientFailure) {
-        // The calls for threads came with format 4 too, so they show whether the cluster has it.
-        if !options.isEmpty { try await requireThreadCalls() }
         let request = PushRequest(provider: provider, token: token, options: options)
         try await perform(.setPush(of: device), body: request.encoded())
     }

@@ -1,10 +1,6 @@
 // Sealed chats, which are end-to-end encrypted with MLS (RFC 9420). The app's MLS library makes and
 // reads all these bytes. Key packages, commits, proposals, epochs, welcomes and GroupInfos are
 // those of MLS here.
-//
-// Some fields came with format 4, and older nodes would ignore them. So a call that uses one first
-// checks that the cluster has finished its upgrade. The check is `requireThreadCalls()`, because
-// the calls for threads came with the same format.
 extension RookeryClient {
     /// Stores key packages with which others can add this device. The cluster keeps the newest 20
     /// of each cipher suite, and gives each out once. With an empty list, the call only asks how
@@ -21,7 +17,6 @@ extension RookeryClient {
         expires: WallTime? = nil
     ) async throws(ChatClientFailure) -> KeyPackagesAnswer {
         try require(packages.count, "key packages", atMost: KeyPackageBounds.oneTimeMaximum)
-        if suite != nil || expires != nil { try await requireThreadCalls() }
         let body = KeyPackagesRequest(
             packages: packages, lastResort: lastResort, suite: suite, expires: expires)
         return try await perform("PUT", "/v1/devices/\(device.digits)/keys", body.encoded())
@@ -36,7 +31,6 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> [ClaimedKey] {
         try require(users.count, "users", atMost: KeyPackageBounds.usersMaximum)
         guard !users.isEmpty else { return [] }
-        if suite != nil { try await requireThreadCalls() }
         let body = ClaimKeysRequest(users: users, suite: suite)
         return try await perform("POST", "/v1/keys", body.encoded()).value(ClaimKeysAnswer.self)
             .keys
@@ -92,7 +86,6 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> SendReceipt {
         var draft = try draft(of: OutgoingMessage(sealed: sealed, inEpoch: inEpoch))
         draft.extras?.ciphertext?.isProposal = true
-        try await requireThreadCalls()
         return try await send(draft, to: chat)
     }
 
@@ -117,7 +110,6 @@ extension RookeryClient {
         extras.ciphertext?.groupInfo = groupInfo
         draft.extras = extras
         try require(valid: .send(SendFrame(id: .number(0), chat: chat, draft: draft)))
-        if groupInfo != nil { try await requireThreadCalls() }
         return try await send(draft, to: chat)
     }
 

@@ -2,9 +2,6 @@ import ClientCore
 
 // Messages, edits, deletions, reactions and pins. They are sent over the WebSocket, and retried
 // until they are stored. Each call returns only then.
-//
-// A call that needs a field of cluster format 3 begins with `requirePrivacyCalls()`, which checks
-// that the cluster has finished that upgrade. Older nodes would ignore the field.
 extension RookeryClient {
     /// Sends a message, and returns when a majority of the replicas has stored it, however long the
     /// cluster is unreachable. The chat gets it once. To keep the order of two messages, await the
@@ -56,7 +53,6 @@ extension RookeryClient {
         if mentions != nil { given.insert(.mentions) }
         if mentionsAll != nil { given.insert(.mentionsAll) }
         if attachments != nil { given.insert(.attachments) }
-        if !given.isEmpty { try await requirePrivacyCalls() }
         var draft = MessageDraft(
             clientID: makeClientID(), Amendment(.edit, of: seq), text: Bytes(text))
         draft.extras?.editedFields = given
@@ -82,7 +78,6 @@ extension RookeryClient {
         _ emoji: String, of user: UserID, from seq: SequenceNumber, in chat: ChatID
     ) async throws(ChatClientFailure) -> SendReceipt {
         try require(emoji: Bytes(emoji))
-        try await requirePrivacyCalls()
         let removal = Amendment(.react(emoji: Bytes(emoji), isOn: false), of: seq)
         var draft = MessageDraft(clientID: makeClientID(), removal)
         draft.extras?.reactor = user
@@ -95,7 +90,6 @@ extension RookeryClient {
         try require(
             text: message.text, mentions: message.mentions, attachments: message.attachments)
         var draft = MessageDraft(clientID: makeClientID(), text: Bytes(message.text))
-        // Also set `replyTo`, so that a node of a release without threads stores an ordinary reply.
         draft.replyTo = message.replyTo ?? message.thread
         draft.attachments = message.attachments
         (draft.mentions, draft.mentionsAll) = (message.mentions, message.mentionsAll)
@@ -129,7 +123,6 @@ extension RookeryClient {
     func send(
         _ draft: MessageDraft, to chat: ChatID
     ) async throws(ChatClientFailure) -> SendReceipt {
-        // The client may have ended while a call waited for `requirePrivacyCalls`.
         if let ending { throw ending }
         if isClosing { throw .closed }
         if folder != nil {

@@ -8,8 +8,6 @@ extension RookeryClient {
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber, in threads: ThreadFilter
     ) async throws(ChatClientFailure) {
-        // A node of an earlier release would mark the whole chat as read.
-        if case .replies = threads { try await requireThreadCalls() }
         var marks = MarksRequest(delivered: seq, read: seq)
         marks.threads = threads
         try await mark(chat, marks)
@@ -58,15 +56,5 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) {
         let path = "/v1/chats/\(chat.digits)/threads/\(thread.rawValue)"
         try await perform("PUT", path, request.encoded())
-    }
-
-    /// Throws `unknown_op` until the cluster has finished its upgrade to format 4. That format
-    /// added the list of threads, so this tries to fetch the list. Calls that send a field of
-    /// format 4 check this first, even if they are not about threads, because older nodes would
-    /// ignore the field.
-    func requireThreadCalls() async throws(ChatClientFailure) {
-        guard !hasThreadCalls else { return }
-        _ = try await threads(limit: 1)
-        hasThreadCalls = true
     }
 }

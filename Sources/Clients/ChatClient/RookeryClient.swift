@@ -65,11 +65,6 @@ public actor RookeryClient {
     var inboxAlarms: [AsyncStream<Void>.Continuation] = []
     /// The users whose presence the app wants. Each new connection asks for it again.
     var watched: [UserID] = []
-    /// Whether the cluster is known to have finished its upgrade to format 3, which added the calls
-    /// for privacy. Calls with fields of that format check this first.
-    var hasPrivacyCalls = false
-    /// The same for format 4, which added the calls for threads.
-    var hasThreadCalls = false
 
     /// The files for offline use, in `ClientOptions.folder`. Without a folder, `outbox` and `cache`
     /// stay empty.

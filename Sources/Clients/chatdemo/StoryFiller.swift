@@ -46,16 +46,9 @@ struct StoryFiller {
         // A chat that has more than its first entry was filled by an earlier run.
         guard created.seq.rawValue == 1 else { return }
         if let seconds = chat.expirySeconds {
-            do throws(ChatClientFailure) {
-                _ = try await client.call(
-                    "PATCH", "/v1/chats/\(created.chat.digits)?time=\(start)",
-                    json: #"{"expire_s":\#(seconds)}"#, onBehalfOf: users[chat.members[0]])
-            } catch {
-                // A cluster in the middle of an upgrade refuses expiry. A later start fills the
-                // chat.
-                guard error.code == .invalidField else { throw error }
-                return say("the expiring chat stays empty: \(error)")
-            }
+            _ = try await client.call(
+                "PATCH", "/v1/chats/\(created.chat.digits)?time=\(start)",
+                json: #"{"expire_s":\#(seconds)}"#, onBehalfOf: users[chat.members[0]])
         }
         let result = try await client.importEntries(
             try await entries(of: chat, afterMilliseconds: start), into: created.chat)
