@@ -257,13 +257,9 @@ export class Composer {
     const entry = this.#editedEntry;
     this.#endEdit();
     if (text === entry.text) return;
-    const edit = (fields) => this.#client.messages.edit(entry, text, undefined, fields);
     try {
-      await edit(changedMentions(this.#members, entry.text, text)).catch((error) => {
-        // Until its upgrade is finished, a cluster changes only the text.
-        if (!error.field?.startsWith("mention")) throw error;
-        return edit();
-      });
+      const mentions = changedMentions(this.#members, entry.text, text);
+      await this.#client.messages.edit(entry, text, undefined, mentions);
     } catch (error) {
       const reason = `${t("Not edited.")} ${explain(error)} `;
       if (!this.node.isConnected) return showToast(reason, 6000);
