@@ -887,3 +887,13 @@ check("a key package is claimed once, and then that of last resort", async () =>
   await ben.sealed.storeKeys({ packages: [other], suite: 2, expires: Date.now() + timeout });
   assert.deepEqual((await anna.sealed.claimKeys([ben.user], { suite: 2 }))[0].package, other);
 });
+
+check("only a directory that a search has found turned off is not supported", async () => {
+  const { anna, ben } = await pair();
+  const { name } = await ben.call("GET", "/v1/users/me");
+  const answers = [];
+  anna.on("features", () => answers.push(anna.supports("directory")));
+  assert.ok(anna.supports("directory"));
+  assert.deepEqual((await anna.people.search(name)).map(({ user }) => user), [ben.user]);
+  assert.deepEqual([answers, anna.supports("edit")], [[false], true]);
+});

@@ -1,7 +1,4 @@
-"""Expired messages leave all answers at once, and the disks with a purge.
-
-ROOKERY_OLD_CHATNODE names the `chatnode` of a release that writes format 2.
-"""
+"""Expired messages leave all answers at once, and the disks with a purge."""
 
 import contextlib
 import http.server
@@ -19,7 +16,6 @@ from harness import nodes
 from harness.nodes import attempts
 from harness.people import Device, Person, server_key
 
-OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE")
 # All that should expire has this word.
 SECRET = "xylophone"
 KEPT = "marimba"
@@ -285,21 +281,3 @@ class Retention(Scene):
         cluster.retain(1)
         wait_until("the expiry", lambda: anna.download(file)[0] == 404)
         self.assertEqual(load("first", "second"), [2, "attachments"])
-
-    @unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
-    def test_it_ends_what_an_earlier_release_wrote(self) -> None:
-        cluster = self.enterContext(Cluster())
-        cluster.start_node(0, program=OLD_CHATNODE)
-        cluster.order("status", "--wait", 60, programs=pathlib.Path(OLD_CHATNODE).resolve().parent)
-        self.meet(cluster)
-        self.write_all()
-        cluster.restart()
-        cluster.output("upgrade", "finish")
-        cluster.retain(1)
-        # The groups first look up how old the messages with these files are.
-        for file in self.files:
-            wait_until("the file's end", lambda file=file: self.ben.download(file)[0] == 404)
-        self.end_all()
-        cluster.purge()
-        cluster.restart()
-        self.assert_hidden()

@@ -1,4 +1,4 @@
-"""Messages that expire, sealed chats, and the page of the last release beside them."""
+"""Messages that expire, and sealed chats."""
 
 import base64
 
@@ -106,23 +106,3 @@ class Sealed(Check):
         expect(tab.button("Leave group")).to_be_visible()
         expect(tab.button("Disappearing messages")).to_have_count(0)
         self.examine(tab, "sealed")
-
-    def test_the_last_release_stays_in_chats_with_expiry_and_threads_beside_a_sealed_one(self):
-        tab = self.tab_of_last_release()
-        tab.submit_login(self.anna.name)
-        tab.open(self.chat)
-        sealed = sealed_group(self.mara, self.anna)
-        first = self.mara.send(self.chat, "First")
-        self.mara.send(self.chat, "Reply", thread=first)
-        tab.expect_newest("Reply")
-        expect(tab.messages.last.locator(".quote")).to_contain_text("First")
-        set_expiry(self.mara, self.chat, 1)
-        self.mara.send(self.chat, "Secret")
-        set_expiry(self.mara, self.chat, DAY_SECONDS)
-        wait_for(lambda: self.mara.messages(self.chat)[-1].get("expired"))
-        tab.open(sealed)
-        tab.expect_text("A message that this app cannot show")
-        tab.open(self.chat)
-        tab.write("Still here")
-        wait_for(tab.texts, ["First", "Reply", "Deleted message", "Still here"])
-        wait_for(lambda: self.mara.messages(self.chat)[-1].get("text"), "Still here")

@@ -5,8 +5,9 @@ import random
 import re
 
 from browser.check import PHONE, Check
-from browser.media import NOTE_PLAYED, long_screenshot, send_file, transparent_logo
+from browser.media import NOTE_PLAYED, long_screenshot, send_file, transparent_logo, upload
 from browser.photos import download, facts_of, photo
+from browser.users import PASSWORD
 from browser.waiting import wait_for
 from PIL import ExifTags, Image
 from playwright.sync_api import expect
@@ -16,6 +17,29 @@ SWIPE = """(target) => {
         const touches = [new Touch({ identifier: 1, target, clientX })];
         target.dispatchEvent(new TouchEvent(name, { touches, changedTouches: touches }));
     }
+}"""
+# Fills the database as the page of release 0.4 did. Never change what it stores.
+STORE_AS_RELEASE_0_4 = """async ({ url, name, password, chat, attachment, file }) => {
+    const body = JSON.stringify({ name, password, cookie: true });
+    const headers = { "Content-Type": "application/json" };
+    const answer = await fetch(`${url}/v1/sessions`, { method: "POST", headers, body });
+    const { user, device, token, expires } = await answer.json();
+    const unsent = (digit, content) => {
+        const key = `outbox/${digit.repeat(32)}`;
+        return { [key]: { key, chat, time: 1_760_000_000_000 - Number(digit), content } };
+    };
+    const values = {
+        account: { user, device, token, expires, name, refreshedAt: Date.now(), nodes: [url] },
+        ...unsent("2", { text: "Tides", attachments: [attachment], data: { files: [file] } }),
+        ...unsent("1", { text: "Later" }),
+    };
+    const request = indexedDB.open(`rookery ${url}`, 1);
+    request.onupgradeneeded = () => {
+        const table = request.result.createObjectStore("values");
+        for (const [key, value] of Object.entries(values)) table.put(value, key);
+    };
+    await new Promise((onsuccess, onerror) => Object.assign(request, { onsuccess, onerror }));
+    request.result.close();
 }"""
 SMALL = (400, 300)
 TIDES = {"name": "tides.bin", "mimeType": "x/y", "buffer": random.Random(1).randbytes(600_000)}
@@ -222,21 +246,12 @@ class Uploads(FileCheck):
         self.expect_history(tab, ["Pier"])
         self.expect_no_stored_files(tab)
 
-    def test_what_the_page_of_the_last_release_left_unsent_is_sent(self):
-        tab = self.tab_of_last_release()
-        tab.submit_login(self.anna.name)
-        tab.open(self.chat)
-        self.attach(tab, TIDES)
-        expect(tab.page.locator(".uploads small")).to_have_text("600 kB")
-        self.set_offline(tab, True)
-        expect(tab.connection_line).to_be_visible()
-        for text in ("Tides", "Later"):
-            tab.write(text)
-        wait_for(lambda: tab.stored("Object.keys(store).filter((k) => /^outb/.test(k)).length"), 2)
-        tab.page.goto("about:blank")
-        self.assertEqual(self.mara.texts(self.chat), [])
-        self.cluster.proxies[0].pages.clear()
-        self.set_offline(tab, False)
+    def test_what_the_page_of_release_0_4_left_unsent_is_sent(self):
+        attachment, file = upload(self.anna, TIDES)
+        login = {"url": self.cluster.url, "name": self.anna.name, "password": PASSWORD}
+        tab = self.new_tab(url=f"{self.cluster.url}/docs/")
+        unsent = {"chat": self.chat, "attachment": attachment, "file": file}
+        tab.page.evaluate(STORE_AS_RELEASE_0_4, login | unsent)
         tab.page.goto(f"{self.cluster.url}/#/{self.chat}")
         expect(tab.button("Record a voice note")).to_be_visible()
         self.expect_history(tab, ["Tides", "Later"])

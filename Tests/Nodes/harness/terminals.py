@@ -8,11 +8,11 @@ from .nodes import PASSWORD, PROGRAMS
 
 
 class Terminal(subprocess.Popen):
-    def __init__(self, cluster, *arguments, program=PROGRAMS / "terminalchat", **variables):
+    def __init__(self, cluster, *arguments, **variables):
         usual = {"PASSWORD": PASSWORD, "SSL_CERT_FILE": str(cluster.folder / "ca.pem")}
         super().__init__(
-            [program, *arguments], env=os.environ | usual | variables, text=True,
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            [PROGRAMS / "terminalchat", *arguments], env=os.environ | usual | variables,
+            text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )
         timeout = threading.Timer(90, self.kill)
         timeout.start()

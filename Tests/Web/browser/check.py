@@ -2,16 +2,12 @@
 
 import atexit
 import functools
-import io
-import subprocess
-import tarfile
 import unittest
 
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
 
 from .cluster import shared_cluster
-from .proxy import PREFIX
 from .settings import CHROMIUM, HEADLESS_SHELL, ROOT, RUNS_AXE, TIMEOUT_SECONDS
 from .tab import Tab
 from .users import User
@@ -85,18 +81,6 @@ class Check(unittest.TestCase):
         page.goto(url or f"{self.cluster.url}/")
         self.tabs.append(Tab(page))
         return self.tabs[-1]
-
-    def tab_of_last_release(self):
-        """The first proxy serves that release's scripts, until its `pages` are cleared."""
-        command = ["git", "-C", ROOT, "archive", "f2280241:Sources/chatnode/Page"]
-        archive = subprocess.run(command, capture_output=True)
-        if archive.returncode:
-            self.skipTest("needs the commit f2280241")
-        pages = self.cluster.proxies[0].pages
-        with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
-            for name in [name for name in files.getnames() if name.endswith(".js")]:
-                pages[f"{PREFIX}/{name}"] = files.extractfile(name).read().decode()
-        return self.new_tab(self.new_device(service_workers="block"))
 
     def log_in(self, user, chat=None, device=None, url=None):
         tab = self.new_tab(device, url or f"{user.cluster.url}/")

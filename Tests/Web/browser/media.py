@@ -55,8 +55,8 @@ def voice_note(seconds):
     return {"name": "voice.wav", "mimeType": "audio/wav", "buffer": content.getvalue()}
 
 
-def send_file(user, chat, file, **description):
-    """Sends a file of up to 2 MiB as another app would. Returns the message's `seq`."""
+def upload(user, file):
+    """Uploads a file of up to 2 MiB. Returns its id, and the facts that a message has of it."""
     facts = {"name": file["name"], "type": file["mimeType"], "size": len(file["buffer"])}
     attachment = user.call("POST", "/v1/attachments", facts)["attachment"]
     address = next(node.address for node in user.cluster.nodes if node.process)
@@ -65,4 +65,10 @@ def send_file(user, chat, file, **description):
         connection.request("PUT", f"/v1/attachments/{attachment}?offset=0", file["buffer"], headers)
         answer = connection.getresponse()
         assert answer.status == 200, answer.read()
+    return attachment, facts
+
+
+def send_file(user, chat, file, **description):
+    """Sends a file as another app would. Returns the message's `seq`."""
+    attachment, facts = upload(user, file)
     return user.send(chat, "", attachments=[attachment], data={"files": [facts | description]})

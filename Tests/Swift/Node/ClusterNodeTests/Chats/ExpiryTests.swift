@@ -192,6 +192,31 @@ struct ExpiryTests {
         #expect(rules?.limits.retentionSeconds == (isNew ? 30 : 0))
     }
 
+    /// Format 2 has history files, but no expiry. `MessagesTests` covers its edits and attachments.
+    @Test(.needsOptimizer)
+    func `a retention ends the messages of a cluster of format 2`() throws {
+        let recording = try #require(RecordedCluster.all.first { $0.format == .second })
+        let contents = try recording.list().acknowledged
+        let anna = try contents.person("anna")
+        var cluster = try recording.started()
+        cluster.waitForFormat(.oldestServed)
+        cluster.runMaintenance(seconds: 2)
+        #expect(try cluster.texts(of: ChatID(1), by: anna, at: 0) == contents.chats["1"])
+        #expect(cluster.files(with: "message 1").contains { $0.hasPrefix("history-") })
+
+        let retention = SettingsStatus.Setting(key: MachineLimits.retention.name, value: 1)
+        try #require(try cluster.ask(AdminRoutes.changeSetting(retention), at: 0).status == 200)
+        cluster.runMaintenance(seconds: 4)
+        for chat in contents.chatIDs {
+            #expect(try cluster.texts(of: chat, by: anna, at: 0) == [])
+        }
+
+        try #require(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
+        cluster.runMaintenance(seconds: 10)
+        #expect(cluster.files(with: "message ") == [])
+        cluster.expectNoDamage()
+    }
+
     @Test func `a text that expires in a hook's queue is not sent`() throws {
         var scene = try HookScene("notify")
         let chats = try (1...9).map { try scene.group(tokens: ["t\($0)"]) }
