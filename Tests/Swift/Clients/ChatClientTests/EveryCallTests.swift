@@ -155,6 +155,7 @@ private struct Tour {
         let found = try #require(try await ben.search("bus & fähre", in: chat).entries.first)
         #expect([found.type, found.data] == ["shop/order", "2"])
         #expect(try await ben.download(file) == [1, 2])
+        #expect(try await anna.uploads().count == 1)
         try await anna.deleteUpload(file)
         #expect(try await ben.entries(of: chat).entries.map(\.kind) == [.join, .message, .edit])
         try await ben.markDelivered(chat, through: seq)

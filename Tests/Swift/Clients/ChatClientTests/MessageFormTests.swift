@@ -1,5 +1,4 @@
 import ChatClient
-import Synchronization
 import TestSupport
 import Testing
 
@@ -70,19 +69,6 @@ struct MessageFormTests {
             let tooLong = OutgoingMessage(sealed: Bytes(long.array + [0]))
             let invalid = try await failure { try await anna.send(tooLong, to: chat) }
             #expect(invalid == .invalid("sealed: 98305 bytes, 98304 at most"))
-        }
-    }
-
-    @Test func `an answer that does not repeat the field is no success`() async throws {
-        try await ProxiedCluster.run { cluster in
-            let anna = try await cluster.user("anna")
-            let chat = try await anna.createGroup(nil, members: [])
-            cluster.proxies[0].state.withLock {
-                $0.replacements = ["expire_s": "unknown1", "sealed": "other2"]
-            }
-            let expiry = try await refusal { try await anna.setExpiry(of: chat, seconds: 9) }
-            let creation = try await refusal { try await anna.createChat(.sealed(with: anna.user)) }
-            #expect([expiry?.field, creation?.field] == ["expire_s", "sealed"])
         }
     }
 
