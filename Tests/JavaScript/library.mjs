@@ -282,7 +282,7 @@ check("lists stay the same until a change, and their items never change", async 
   assert.deepEqual(seen.at(-1)[0][0], []);
 });
 
-check("lists of unsent messages find the object that send has returned", async () => {
+check("lists of unsent messages have copies of the object that send has returned", async () => {
   const { anna, chat } = await pair();
   const { seq } = await anna.sendConfirmed(chat, "Tea");
   const [timeline, thread] = [anna.open(chat), anna.openThread(chat, seq)];
@@ -290,14 +290,11 @@ check("lists of unsent messages find the object that send has returned", async (
   const [held] = anna.outbox.list();
   await next(anna, "outbox", () => sent.error);
   for (const list of [anna.outbox.list(), anna.outbox.list(chat), timeline.unsent, thread.unsent]) {
-    assert.ok(list.includes(sent) && list.includes(list[0]));
-    assert.deepEqual([list.indexOf(sent), list.lastIndexOf(sent)], [0, 0]);
-    assert.ok(!list.includes(sent, 1) && !list.includes(held) && !list.includes(undefined));
     assert.deepEqual(list, [{ ...sent }]);
   }
   assert.deepEqual([held.error, anna.outbox.live(held).error], [undefined, sent.error]);
   await anna.outbox.discard(sent);
-  assert.ok(!anna.outbox.list().includes(sent));
+  assert.deepEqual(anna.outbox.list(), []);
 });
 
 check("polling and files move to another node", async () => {
@@ -675,14 +672,14 @@ check("a back end's answer is streamed into a group of others", async () => {
   assert.deepEqual([stored.text, stored.client_id], ["The ferry", client_id]);
 });
 
-check("a streamed answer outlasts a node without the call, and many refusals", async () => {
+check("a streamed answer outlasts the refusal of its signals, and many of its message", async () => {
   const { anna, bot, chat } = await chatWithBot();
   let [signals, posts] = [0, 0];
   const refused = new Promise((resolve) => {
     network = (url, request) => {
       if (url.endsWith("/signals")) {
         resolve((signals += 1));
-        return refusal(404, "unknown_op");
+        return refusal(403, "not_allowed");
       }
       if (!url.endsWith("/messages") || ++posts > 5) return realFetch(url, request);
       return rateLimit(80);
@@ -891,13 +888,12 @@ check("a key package is claimed once, and then that of last resort", async () =>
   assert.deepEqual((await anna.sealed.claimKeys([ben.user], { suite: 2 }))[0].package, other);
 });
 
-check("a node that ignores expiry or sealing does not pass unnoticed", async () => {
-  const { anna, ben, chat } = await pair();
-  network = (url, request) => {
-    const body = request.body?.replace('"expire_s"', '"slow_s"').replace('"sealed"', '"other"');
-    return realFetch(url, { ...request, body });
-  };
-  await assert.rejects(anna.chats.setExpiry(chat, 60), { code: "unknown_op", field: "expire_s" });
-  const creation = anna.chats.createGroup({ members: [ben.user], sealed: true });
-  await assert.rejects(creation, { code: "unknown_op", field: "sealed" });
+check("only a directory that a search has found turned off is not supported", async () => {
+  const { anna, ben } = await pair();
+  const { name } = await ben.call("GET", "/v1/users/me");
+  const answers = [];
+  anna.on("features", () => answers.push(anna.supports("directory")));
+  assert.ok(anna.supports("directory"));
+  assert.deepEqual((await anna.people.search(name)).map(({ user }) => user), [ben.user]);
+  assert.deepEqual([answers, anna.supports("edit")], [[false], true]);
 });

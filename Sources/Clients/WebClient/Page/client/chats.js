@@ -1,5 +1,4 @@
 import { isChange, isHandshake, isUnreadableEdit } from "./changes.js";
-import { RookeryError } from "./errors.js";
 import { activityTime, mentionsUser, newestMessageOf, previewOf, unreadOf } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
 import { coalesced } from "./timing.js";
@@ -16,8 +15,6 @@ export class Chats {
   #people;
   #reader;
   #marks;
-  /** Before format 4: when to count a chat's mentions again, since some may have expired. */
-  #recountTimes = new Map();
   #rows = new Map();
   #sorted = null;
   #cursor;
@@ -42,8 +39,8 @@ export class Chats {
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
     events.onFrame("friend", ({ user }) => this.#outdate((row) => row.requested_by === user));
     events.on("blocks changed", () => {
-      // From format 4 on, `sync` returns all rows. Frames since then were judged by the old blocks.
-      this.#outdate((row) => (row.active ? row.isLive : row.mentions > 0));
+      // `sync` returns all rows. Frames since then were judged by the old blocks.
+      this.#outdate((row) => row.isLive);
       this.#syncSoon();
     });
     events.on("expiry", () => this.#expire());
@@ -164,19 +161,19 @@ export class Chats {
 
   /** Accepts a chat whose row has `request` or `declined`. */
   async accept(chat) {
-    await this.#answer("POST", `/v1/chats/${chat}/accept`);
+    await this.#context.server.call("POST", `/v1/chats/${chat}/accept`);
     await this.refresh(chat);
   }
 
   /** Leaves a requested group. A direct chat stays in the list, with `declined`. */
   async decline(chat) {
-    await this.#answer("POST", `/v1/chats/${chat}/decline`);
+    await this.#context.server.call("POST", `/v1/chats/${chat}/decline`);
     await this.refresh(chat);
   }
 
   /** Declines all requests of a user, also that for a friendship. */
   async declineAll(user) {
-    await this.#answer("DELETE", `/v1/requests/${user}`);
+    await this.#context.server.call("DELETE", `/v1/requests/${user}`);
     this.#syncSoon();
   }
 
@@ -192,8 +189,7 @@ export class Chats {
   /** Lets later messages expire after so many seconds. 0 turns that off. */
   async setExpiry(chat, expire_s) {
     if (!Number.isSafeInteger(expire_s)) throw new TypeError("the seconds must be an integer");
-    const answer = await this.#context.server.call("PATCH", `/v1/chats/${chat}`, { expire_s });
-    if (answer.expire_s !== expire_s) throw RookeryError.ignored("expire_s");
+    await this.#context.server.call("PATCH", `/v1/chats/${chat}`, { expire_s });
     await this.refresh(chat);
   }
 
@@ -248,15 +244,9 @@ export class Chats {
   }
 
   async #create(body) {
-    const { chat, sealed } = await this.#context.server.call("POST", "/v1/chats", body);
-    if (body.sealed && !sealed) throw RookeryError.ignored("sealed", { chat });
+    const { chat } = await this.#context.server.call("POST", "/v1/chats", body);
     await this.refresh(chat);
     return chat;
-  }
-
-  #answer(method, path) {
-    const { features, server } = this.#context;
-    return features.use("requests", server.call(method, path));
   }
 
   #outdate(isAffected) {
@@ -278,30 +268,17 @@ export class Chats {
       if (entry !== given[name]) row = { ...row, [name]: entry };
     }
     // An earlier message may take the place of an expired one.
-    if (row.active && previewOf(row) !== previewOf(given)) {
+    if (previewOf(row) !== previewOf(given)) {
       row.recount = Math.min(row.recount ?? Infinity, expiry.time + RECOUNT_PAUSE_MILLISECONDS);
     }
     const isCleared = row.hidden_through !== this.get(row.chat)?.hidden_through;
     this.#rows.set(row.chat, row);
     if (isCleared) events.emit("cleared", row.chat);
-    if (row.active ? expiry.isDue(row.recount) : this.#areMentionsDue(given, row !== given)) {
+    if (expiry.isDue(row.recount)) {
       this.#stale.add(row.chat);
       if (link.isOnline) this.#syncSoon();
     }
     return row;
-  }
-
-  /** Before format 4, a row does not say when its mentions expire. */
-  #areMentionsDue(row, hasExpired) {
-    const { expiry } = this.#context;
-    const planned = this.#recountTimes.get(row.chat) ?? Infinity;
-    this.#recountTimes.delete(row.chat);
-    if (row.mentions === 0) return false;
-    const isDue = hasExpired || planned <= expiry.time;
-    const time = Math.min(isDue ? Infinity : planned, expiry.recountTime(row));
-    this.#recountTimes.set(row.chat, time);
-    // An answer that is on its way may have the old count, so the timer is set in any case.
-    return expiry.isDue(time) || isDue;
   }
 
   #receive(frame) {
@@ -377,7 +354,6 @@ export class Chats {
     const isNew = row.head !== this.get(row.chat)?.head;
     // A sync can bring more chats than a new session repeats, so their marks are calls.
     if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head);
-    this.#recountTimes.delete(row.chat);
     this.#keep(row);
     this.#stale.delete(row.chat);
     events.emit("row counted", row);

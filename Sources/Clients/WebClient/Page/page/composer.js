@@ -257,13 +257,9 @@ export class Composer {
     const entry = this.#editedEntry;
     this.#endEdit();
     if (text === entry.text) return;
-    const edit = (fields) => this.#client.messages.edit(entry, text, undefined, fields);
     try {
-      await edit(changedMentions(this.#members, entry.text, text)).catch((error) => {
-        // Until its upgrade is finished, a cluster changes only the text.
-        if (!error.field?.startsWith("mention")) throw error;
-        return edit();
-      });
+      const mentions = changedMentions(this.#members, entry.text, text);
+      await this.#client.messages.edit(entry, text, undefined, mentions);
     } catch (error) {
       const reason = `${t("Not edited.")} ${explain(error)} `;
       if (!this.node.isConnected) return showToast(reason, 6000);
@@ -273,7 +269,7 @@ export class Composer {
   }
 
   #goUp() {
-    const mayEdit = this.#client.supports("edit") && !this.#isBlocked && !this.#repliedEntry;
+    const mayEdit = !this.#isBlocked && !this.#repliedEntry;
     const own = mayEdit && this.#log.lastOwnMessage;
     if (own) showFailure(() => this.edit(own));
     else this.#log.focus();
@@ -351,13 +347,11 @@ export class Composer {
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
     const files = [...recorded, ...(tray?.take() ?? [])];
-    // Before format 4, what she has seen of a thread would count for the whole chat.
-    const hasPosition = !this.#thread || this.#client.chats.get(this.#chat)?.active;
     const fields = {
       ...mentionFields(this.#members, text),
       reply_to: this.#repliedEntry?.seq,
       thread: this.#thread,
-      seen: (hasPosition && this.#log.lastVisibleSeq) || undefined,
+      seen: this.#log.lastVisibleSeq || undefined,
       threads: false,
     };
     const queued = this.#client.sendFiles(this.#chat, text, files, fields);

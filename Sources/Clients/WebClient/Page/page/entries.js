@@ -142,8 +142,7 @@ export class EntryRows {
     };
     const showsEnd = timeline.isFollowing || !timeline.hasNewer;
     const unsent = showsEnd ? timeline.unsent : [];
-    // An element may be given the client of an older library, which has no such list.
-    const growing = (timeline.partial ?? [])
+    const growing = timeline.partial
       .filter(({ thread }) => showsEnd && thread === timeline.thread)
       .map((answer) => ({ ...answer, kind: "message", isPartial: true }));
     const items = this.#itemsOfEntries;
@@ -154,7 +153,7 @@ export class EntryRows {
     // A refusal must not hide in a thread that is closed.
     const waiting = unsent.filter((one) => one.content.thread === timeline.thread || one.error);
     return [...shown, ...waiting.map(asEntry), ...growing].map((entry) => {
-      const [kind, isOwn] = [shownKind(client, timeline, entry), entry.from === client.user];
+      const [kind, isOwn] = [shownKind(timeline, entry), entry.from === client.user];
       if (items.get(entry)?.kind !== kind) items.set(entry, { ...entry, kind, isOwn });
       return items.get(entry);
     });

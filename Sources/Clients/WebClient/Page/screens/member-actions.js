@@ -7,7 +7,7 @@ import { t } from "../page/texts.js";
 import { dateAndTime, duration } from "../page/times.js";
 import { choiceField } from "./controls.js";
 import { confirmAction, openDialog } from "./modals.js";
-import { canRemoveMessages, offerMessageRemoval } from "./moderation.js";
+import { offerMessageRemoval } from "./moderation.js";
 import { dangerRow, factRow, optionRow } from "./option-rows.js";
 
 const SILENCE_SECONDS = [600, 3600, 86_400, 604_800];
@@ -29,11 +29,10 @@ export function memberRows(client, chat, { user, role, silenced_until = 0 }) {
   async function ban() {
     await groups.ban(chat, user);
     closeDialogs();
-    if (canRemoveMessages(client, chat)) offerMessageRemoval(client, chat, user);
+    offerMessageRemoval(client, chat, user);
   }
   const ownRole = chats.get(chat)?.role;
   const mayRemove = ownRole === "owner" || (ownRole === "admin" && role === "member");
-  const mayModerate = mayRemove && client.supports("groups");
   const time = silenced_until > client.time && dateAndTime(silenced_until);
   return [
     time && factRow("waiting", t("Silenced until {time}.", { time })),
@@ -43,11 +42,11 @@ export function memberRows(client, chat, { user, role, silenced_until = 0 }) {
         : optionRow("shield", t("Make admin"), assign("admin")),
       optionRow("crown", t("Make owner"), transfer),
     ],
-    mayModerate && time && optionRow("sound", t("End silence"), endSilence),
-    mayModerate && !time && role === "member" &&
+    mayRemove && time && optionRow("sound", t("End silence"), endSilence),
+    mayRemove && !time && role === "member" &&
       optionRow("muted", t("Silence"), () => openSilence(client, chat, user)),
     mayRemove && dangerRow("removePerson", t("Remove from group"), remove),
-    mayModerate &&
+    mayRemove &&
       dangerRow("lock", t("Ban"), ban, t("This person leaves, and no link lets them back.")),
   ];
 }
