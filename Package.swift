@@ -167,7 +167,7 @@ let modules: [Module] = [
         uses: [
             "ClientOperations", "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire",
             "HTTPWire", "Credentials", "Placement", "ChatTypes", "Base", "Settings",
-        ], testUses: ["Membership", "Messages"]),
+        ], testUses: ["ChatSchema", "Membership", "Messages"]),
 
     Module(
         name: "ClientCore", subject: .clients, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],

@@ -1,5 +1,5 @@
-import Base
-import ChatTypes
+package import Base
+package import ChatTypes
 public import ChatWire
 public import MembershipWire
 
@@ -8,7 +8,7 @@ public struct Endpoint: Sendable {
     public enum Access: Sendable { case anyone, user }
 
     /// Whether a server key may make the call on behalf of a user.
-    enum KeyAccess: Sendable {
+    package enum KeyAccess: Sendable {
         case never
         /// The key needs this right. The right also decides whether the key may make the call for a
         /// disabled user: with `write` or `members` it may not.
@@ -16,7 +16,7 @@ public struct Endpoint: Sendable {
     }
 
     /// Whose calls the audit log records. An entry of that log names the call's route.
-    enum Audit: Sendable {
+    package enum Audit: Sendable {
         /// For reads, messages and log-ins. If such a call removes what others have written, its
         /// operation records that itself, with `Step.audit`.
         case never
@@ -40,11 +40,14 @@ public struct Endpoint: Sendable {
     /// The endpoint matches only if the URL's query has this parameter. That tells endpoints with
     /// the same path apart, such as `GET /v1/users?name=` and `GET /v1/users?ids=`.
     let requiredParameter: StaticString?
+    /// What the cluster's format must have, if the call sends a command or a query that nodes of
+    /// the previous release cannot read.
+    package let since: Feature?
 
     /// `onBehalf` and `audit` have no defaults, so that each new endpoint must decide them.
-    init(
+    package init(
         _ route: String, _ access: Access, onBehalf: KeyAccess, audit: Audit,
-        requiring requiredParameter: StaticString? = nil
+        since: Feature? = nil, requiring requiredParameter: StaticString? = nil
     ) {
         self.route = route
         let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
@@ -55,11 +58,12 @@ public struct Endpoint: Sendable {
         self.access = access
         self.onBehalf = onBehalf
         self.audit = audit
+        self.since = since
         self.requiredParameter = requiredParameter
     }
 
     /// The route, with the parameter that the query must have.
-    var description: String { route + (requiredParameter.map { "?\($0)=" } ?? "") }
+    package var description: String { route + (requiredParameter.map { "?\($0)=" } ?? "") }
 
     /// The ids and keys in the path; nil if the path does not match.
     func match(_ path: [Bytes]) -> [Bytes]? {
@@ -68,6 +72,12 @@ public struct Endpoint: Sendable {
             guard segments[index] == path[index] else { return nil }
         }
         return idPositions.map { path[$0] }
+    }
+
+    /// Until an upgrade is finished, a new call gets `unknown_op`, as from the previous release.
+    func requireAvailable(in format: ClusterFormat) throws(ErrorReport) {
+        guard let since, !format.has(since) else { return }
+        throw .unknownOperation("\(description), until the cluster's upgrade is finished")
     }
 
     /// Refuses a key that may not make this call on behalf of a user.

@@ -51,6 +51,8 @@ public struct OperationFactory: Sendable {
     public func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
+        // The newest format has every call, and asking a type for its endpoint copies it.
+        if request.format != .newest { try type.endpoint.requireAvailable(in: request.format) }
         var plain: any RunningOperation =
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)

@@ -4,11 +4,22 @@ import ChatTypes
 public import ChatWire
 
 /// All operations of the HTTP API. `call` frames use the same table.
-public enum OperationTable {
+public struct OperationTable: Sendable {
     /// The place of an operation in `endpoints`.
     public typealias Route = UInt8
 
-    static let all: [any Operation.Type] =
+    /// The table that nodes serve.
+    public static let standard: OperationTable = OperationTable(all)
+
+    package let types: [any Operation.Type]
+    /// The endpoints of `types`, cached because asking a type for its endpoint copies it.
+    private let rows: [Endpoint]
+
+    package init(_ types: [any Operation.Type]) {
+        (self.types, rows) = (types, types.map { $0.endpoint })
+    }
+
+    private static let all: [any Operation.Type] =
         appOperations + accountOperations + profileOperations + chatOperations + readOperations
         + postOperations + accessOperations
         + groupOperations + deviceOperations + pushOperations
@@ -25,7 +36,7 @@ public enum OperationTable {
 
     /// The descriptions from which the OpenAPI document is made.
     public static var calls: [DescribedCall] {
-        zip(rows, all).map { row, type in
+        zip(standard.rows, all).map { row, type in
             let right: KeyRight? = if case .needs(let right) = row.onBehalf { right } else { nil }
             var call = DescribedCall(
                 row.description, needsToken: row.access == .user, right: right, type.contract)
@@ -33,9 +44,6 @@ public enum OperationTable {
             return call
         }
     }
-
-    /// The endpoints of `all`, cached because asking a type for its endpoint copies it.
-    private static let rows: [Endpoint] = all.map { $0.endpoint }
 
     /// The longest path with its query. A longer one matches no operation.
     private static let targetBytesMaximum = 8 << 10
@@ -48,17 +56,17 @@ public enum OperationTable {
         public let query: Query
     }
 
-    public static func find(method: Bytes, target: Bytes) -> Match? {
-        guard target.count <= targetBytesMaximum else { return nil }
+    public func find(method: Bytes, target: Bytes) -> Match? {
+        guard target.count <= Self.targetBytesMaximum else { return nil }
         let parts = target.cut(at: UInt8(ascii: "?"))
         guard parts.before.count >= 4, parts.before.slice(0..<4).equals("/v1/") else { return nil }
         let path = parts.before.suffix(from: 4).split(at: UInt8(ascii: "/"), maximum: 6)
-        let (query, rows) = (Query(parts.after ?? Bytes()), rows)
+        let query: Query = Query(parts.after ?? Bytes())
         for route in rows.indices where rows[route].segments.count == path.count {
             guard rows[route].method == method, let ids = rows[route].match(path) else { continue }
             if let name = rows[route].requiredParameter, !query.has(name) { continue }
             return Match(
-                type: all[route], route: Route(route), ids: ids, query: query)
+                type: types[route], route: Route(route), ids: ids, query: query)
         }
         return nil
     }

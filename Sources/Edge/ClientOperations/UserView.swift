@@ -31,14 +31,17 @@ public struct UserView: Sendable {
         (self.user, self.target, self.offsetBytes) = (user, target, offsetBytes)
     }
 
-    public mutating func start(at time: WallTime) -> Progress {
-        guard let found = OperationTable.find(method: "GET", target: target),
+    public mutating func start(
+        at time: WallTime, in format: ClusterFormat, among calls: OperationTable = .standard
+    ) -> Progress {
+        guard let found = calls.find(method: "GET", target: target),
             case .needs(.read) = found.type.endpoint.onBehalf
         else { return Self.refusal(.invalidField("target", "must be a call that only reads")) }
         var request = OperationRequest(ids: found.ids, query: found.query, body: .document(Bytes()))
-        request.time = time
+        (request.time, request.format) = (time, format)
         request.identity = Identity(user: user, device: Identity.nobody.device)
         do throws(ErrorReport) {
+            try found.type.endpoint.requireAvailable(in: format)
             var started: any RunningOperation = try found.type.init(request)
             let step = started.start()
             operation = started

@@ -16,6 +16,7 @@ public struct AdminFacts: Sendable {
     let accounts: PartitionMap
     let limits: MachineLimits
     public var clusterID: ClusterID?
+    public var format: ClusterFormat = .oldestServed
     /// This node's wall time, corrected to the time on which the nodes' clocks agree.
     public var agreedTime: WallTime = WallTime(milliseconds: 0)
     /// The same time, as clients are told it. Tokens and mailed codes expire by it.

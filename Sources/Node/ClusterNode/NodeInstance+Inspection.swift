@@ -69,6 +69,9 @@ extension NodeInstance {
     /// Sessions of clients that are connected to this node.
     public var sessionsCount: Int { gateway.read { $0.counters.sessions } }
 
+    /// The format by which the gateway decides which calls exist.
+    public var gatewayFormat: ClusterFormat { gateway.read { $0.format } }
+
     /// The number of chat messages that this process has refused because it was overloaded.
     public var shedMessagesCount: Int { gateway.read { Int($0.traffic.messagesShed) } }
 

@@ -20,6 +20,8 @@ public struct OperationRequest: Sendable {
     var attachments = AttachmentSettings()
     /// The limits in force, so that an error message can say what the limit is.
     public var limits = MachineLimits()
+    /// The cluster's format. An operation refuses a new field until the format has its `Feature`.
+    public var format: ClusterFormat = .oldestServed
     /// The setting `accounts.reach`: which other users a user may find and contact.
     var reach = AccountReach.everybody
     /// Whether users may search for other users.

@@ -195,7 +195,7 @@ extension GatewayInstance {
     private mutating func call(
         _ frame: CallFrame, by identity: Identity, for context: RequestContext
     ) -> OperationResult? {
-        guard let found = OperationTable.find(method: frame.method, target: frame.target) else {
+        guard let found = calls.find(method: frame.method, target: frame.target) else {
             let method = frame.method.prefix(unicodeScalars: 16).text ?? ""
             let target = frame.target.prefix(unicodeScalars: 256).text ?? ""
             return .refused(pages.unknownCall("\(method) \(target)"))

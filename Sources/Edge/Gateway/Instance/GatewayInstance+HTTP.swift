@@ -135,7 +135,7 @@ extension GatewayInstance {
         withoutID post: Post, key: Bytes, for context: RequestContext
     ) -> OperationResult? {
         var request = OperationRequest(idempotencyKey: key)
-        request.time = now.wall
+        (request.time, request.format) = (now.wall, format)
         return start(OperationFactory.identifying(post, for: request), for: context)
     }
 
@@ -152,9 +152,7 @@ extension GatewayInstance {
         }
         // The body of an answer to HEAD is left out when it is encoded.
         let method = (request.method == .head ? .get : request.method).rawValue
-        guard
-            let found = OperationTable.find(
-                method: Bytes(method), target: Bytes(request.target.text))
+        guard let found = calls.find(method: Bytes(method), target: Bytes(request.target.text))
         else { return .refused(pages.unknownCall("\(method) \(request.path)")) }
         exchanges.update(context.connection) { $0.route = found.route }
         if found.type.downloads {

@@ -20,7 +20,7 @@ extension GatewayInstance {
                 type.endpoint.access == .user ? RevocationScope(request.user) : .allPartitions
         }
         operations.configure(&request, with: settings)
-        request.time = now.wall
+        (request.time, request.format) = (now.wall, format)
         (request.limits, request.messageGroupsCount) = (limits, gaps.messageGroupsCount)
         if type.needsLogInTerms {
             request.logInTerms = LogInTerms(

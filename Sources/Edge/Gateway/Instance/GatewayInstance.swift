@@ -18,6 +18,8 @@ public struct GatewayInstance: Sendable {
     var settings: GatewaySettings
     /// The limits that the state machines enforce. The gateway has them to tell its clients.
     public var limits = MachineLimits()
+    /// The cluster's format, which the node sets. A call that needs a later one is unknown.
+    public var format: ClusterFormat = .oldestServed
     /// Whether new messages get the error `overloaded`. An overloaded node sets it while it passes
     /// on bytes that it has left unread for too long.
     public var refusesMessages = false
@@ -39,6 +41,8 @@ public struct GatewayInstance: Sendable {
 
     // Requests.
     var logIns: LogIns
+    /// The calls of the HTTP API. Tests can add their own.
+    package var calls: OperationTable = .standard
     var operations: OperationFactory
     var pending = PendingRequests()
     var responses = HTTPResponses()

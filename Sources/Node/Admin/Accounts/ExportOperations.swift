@@ -17,7 +17,7 @@ struct ShowUserView: AdminOperation {
     }
 
     mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
-        [Self.directive(for: view.start(at: node.agreedTime))]
+        [Self.directive(for: view.start(at: node.agreedTime, in: node.format))]
     }
 
     mutating func next(_ response: ClusterResponse, on node: AdminFacts)

@@ -89,7 +89,7 @@ extension NodeInstance {
         var facts = AdminFacts(
             of: plan.node, plan.settings, replicas: replicas, ring: ring,
             partitions: tables.partitions, accounts: tables.accounts, limits: limits)
-        facts.clusterID = tables.clusterID
+        (facts.clusterID, facts.format) = (tables.clusterID, tables.format)
         (facts.agreedTime, facts.clientTime) = (agreed(moment).wall, clientTime(at: moment))
         facts.isTestingMail = admin.read { $0.mailTest != nil }
         facts.hasAllPushTests = admin.read { $0.pushTests.isFull }

@@ -71,6 +71,7 @@ extension NodeInstance {
             // Without a session the node stays fenced and rejects clients.
             carryOutSession(coordination?.endSession(at: moment.monotonic), at: moment)
         case .format:
+            gateway.call { [format] gateway, _ in gateway.format = format }
             observations.append(.formatFollowed(format))
             storage.raiseFormat(to: format)
             tellRules(to: replicas.groups, at: moment)

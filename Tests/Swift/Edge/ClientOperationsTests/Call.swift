@@ -10,9 +10,10 @@ func operation(
     _ call: String, body: String = ""
 ) throws -> any RunningOperation {
     let parts = call.split(separator: " ").map { Bytes(String($0)) }
-    let found = try #require(OperationTable.find(method: parts[0], target: parts[1]))
-    let request = OperationRequest(
+    let found = try #require(OperationTable.standard.find(method: parts[0], target: parts[1]))
+    var request = OperationRequest(
         ids: found.ids, query: found.query, body: .document(Bytes(body)),
         identity: Identity(user: caller, device: DeviceID(5), epoch: .first))
+    request.format = .newest
     return try OperationFactory(push: PushOffer()).operation(found.type, for: request)
 }

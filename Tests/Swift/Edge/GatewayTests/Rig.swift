@@ -54,6 +54,7 @@ struct Rig {
                 : StreamingGroups(messageGroupsCount: 1), ring: Self.ring,
             urls: urls, tokens: Self.signer,
             settings: settings, random: SeededRandom(seed: UInt64(node)), push: push)
+        gateway.format = .newest
         gateway.serve([StaticPage(path: "/", contentType: "text/html", body: "<p>hello</p>")])
         if streams { stream(through: 1) }
     }
