@@ -7,6 +7,9 @@ public import MembershipWire
 extension MembershipCommand {
     /// The partition to which the command goes first, and which may pass work on to others. Nil for
     /// a command that goes to several groups, or to a group that its sender names.
+    ///
+    /// A command that goes to the wrong partition works until the first split. So this lists every
+    /// case, and a new command does not compile until it is routed.
     public var partition: PartitionID? {
         switch self {
         case .register(let name, _, _, _), .access(.register(let name, _, _, _)):
@@ -32,22 +35,34 @@ extension MembershipCommand {
             .inAccounts(min(command.user, command.change.friend ?? command.user))
         case .app(.editProfile(let user, _, _)), .app(.editData(let user, _)): .inAccounts(user)
         case .app(.revokeKeys(let name, _)): Self.partition(ofName: name)
-        case .app(let command):
-            command.uniqueKey?.partition ?? command.newChat?.plain.partition ?? .moderation
+        case .app(.logIn), .app(.createUser), .app(.createKey): uniqueKey?.partition
+        case .app(.createGroup), .app(.createDirect), .app(.createChat):
+            uniqueKey?.partition ?? plainCreation?.partition
+        case .app(.report), .app(.closeReport), .app(.moveHook), .app(.audit): .moderation
         case .privacy(.setMember(_, let chat, _, _, _)): .inAccounts(chat)
-        case .privacy(.findDirect(let actor, let other)): DirectPair(actor, other).partition
+        case .privacy(.findDirect(let actor, let other)),
+            .privacy(.createDirect(let actor, let other)):
+            DirectPair(actor, other).partition
         case .privacy(.accept(_, let user)), .privacy(.decline(_, let user)),
             .privacy(.declineAll(_, let user)), .privacy(.choose(_, let user)):
             .inAccounts(user)
-        case .privacy(let command): command.withoutRequest?.partition
+        case .privacy(.createGroup(let group)): Self.createGroup(group).partition
         // The command is about the chats above `first`, up to `last`. If that is a single chat, it
         // goes to that chat's partition.
         case .awaitChanges(let user, let first, let last):
             first.rawValue &+ 1 == last.rawValue ? .inAccounts(last) : .inAccounts(user)
         case .partition(.awaitChange(let change)): .inAccounts(change.chat)
         case .keyPackages(.store(let user, _, _, _, _)): .inAccounts(user)
-        case .seen, .answered, .timeline, .partition, .keyPackages(.claim): nil
+        case .seen, .answered, .timeline, .keyPackages(.claim), .partition(.receive),
+            .partition(.remove), .partition(.resynchronise), .partition(.informed),
+            .partition(.countErasure), .partition(.makeRoom):
+            nil
         }
+    }
+
+    /// The command that creates an app's chat, without the app's fields.
+    private var plainCreation: MembershipCommand? {
+        if case .app(let command) = self { command.newChat?.plain } else { nil }
     }
 
     /// Text that is not a valid name goes to partition 0, since any group can refuse it.
@@ -120,7 +135,11 @@ extension MembershipCommand {
         case .answered(let list):
             let own = list.filter { partitions.contains(.inAccounts($0.chat)) }
             return own.isEmpty ? nil : .answered(own)
-        default: return self
+        case .timeline, .partition, .keyPackages: return self
+        // These have a `partition`.
+        case .register, .openDevice, .createDirect, .createGroup, .setMember, .removeMember, .group,
+            .delivered, .account, .app, .privacy, .awaitChanges, .access:
+            return self
         }
     }
 }
@@ -133,7 +152,10 @@ extension AccountCommand.Change {
         case .requestFriend(let other), .acceptFriend(let other), .declineFriend(let other),
             .removeFriend(let other):
             other
-        default: nil
+        case .logIn, .refresh, .describeDevice, .logOut, .removeDevice, .removeDevices, .setPush,
+            .registerPush, .dropPush, .setPassword, .setDisabled, .editProfile, .delete, .erase,
+            .block, .unblock, .setChat, .setData, .removeData:
+            nil
         }
     }
 

@@ -11,7 +11,11 @@ extension MembershipCommand {
         case .access(.assertion(let asserted, _, _)):
             UniqueKey(.externalUser, asserted.user.external)
         case .access(.change(_, let change, _)): change.uniqueKey
-        default: nil
+        case .access(.register), .access(.logIn), .access(.issueToken), .access(.refresh),
+            .register, .openDevice, .createDirect, .createGroup, .setMember, .removeMember, .group,
+            .delivered, .account, .seen, .timeline, .privacy, .answered, .awaitChanges, .partition,
+            .keyPackages:
+            nil
         }
     }
 }
@@ -22,7 +26,9 @@ extension AccessChange {
         switch self {
         case .link(let external, _, _): UniqueKey(.externalUser, external)
         case .confirmEmail(let text, _): EmailAddress(text).map(UniqueKey.init)
-        default: nil
+        case .account, .endLogIn, .endOtherLogIns, .setPassword, .resetPassword, .removePassword,
+            .setEmail, .beginFactor, .enableFactor, .removeFactor, .unlink:
+            nil
         }
     }
 }

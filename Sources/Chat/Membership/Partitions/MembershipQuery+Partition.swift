@@ -14,6 +14,8 @@ extension MembershipQuery {
         case all
     }
 
+    /// A query that goes to the wrong partition works until the first split. So this lists every
+    /// case, and a new query does not compile until it is routed.
     public var reach: Reach {
         switch self {
         case .account(let name):
@@ -55,9 +57,14 @@ extension MembershipQuery {
         case .privacy(.directoryByWords(let text, let position, _)):
             .one(
                 DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
-        // `moderation` is partition 0, which has the reports and the audit log.
-        case .app, .outbox, .counts, .revocations, .partition, .privacy(.directory):
+        // `moderation` is partition 0, which has the keys' hashes, the reports and the audit log.
+        case .app(.key), .app(.reports), .app(.backlog), .app(.audit): .one(.moderation)
+        // These ask about one group's own state, so their senders name the group.
+        case .outbox, .counts, .revocations, .partition(.timeline), .partition(.facts),
+            .partition(.progress), .partition(.group), .partition(.fullList), .partition(.deleted):
             .one(.moderation)
+        // Every group refuses this query.
+        case .privacy(.directory): .one(.moderation)
         }
     }
 
@@ -155,7 +162,8 @@ extension MembershipQuery {
 }
 
 extension MembershipAnswer {
-    /// Nil unless both are lists of the same kind.
+    /// Nil unless both are lists of the same kind. The first group's answer then stands for all, so
+    /// each new kind of answer must be listed here.
     fileprivate func joined(with other: MembershipAnswer) -> MembershipAnswer? {
         switch (self, other) {
         case (.profiles(let one), .profiles(let other)): .profiles(one + other)
@@ -175,7 +183,20 @@ extension MembershipAnswer {
             .app(.matchingAccounts(one + two, next: [end, cut].compactMap { $0 }.max()))
         case (.app(.keys(let one)), .app(.keys(let other))):
             .app(.keys((one + other).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
-        default: nil
+        // The other group has answered with something else, such as a refusal.
+        case (.profiles, _), (.visible, _), (.privateReaders, _), (.users, _),
+            (.pushRecipients, _), (.filteringRecipients, _), (.blocks, _), (.withheld, _),
+            (.app(.accounts), _), (.app(.externalIDs), _), (.app(.matchingAccounts), _),
+            (.app(.keys), _):
+            nil
+        // Only one group gives these answers, or each group's is enough.
+        case (.app(.key), _), (.app(.reports), _), (.app(.audit), _), (.account, _), (.chats, _),
+            (.chat, _), (.image, _), (.invites, _), (.preview, _), (.outbox, _), (.counts, _),
+            (.refused, _), (.chatList, _), (.revocations, _), (.lastRevocations, _), (.devices, _),
+            (.friends, _), (.blocked, _), (.data, _), (.updates, _), (.settings, _), (.choices, _),
+            (.directory, _), (.bans, _), (.partition, _), (.timeline, _), (.logIns, _),
+            (.ownAccount, _), (.revokedAt, _):
+            nil
         }
     }
 }

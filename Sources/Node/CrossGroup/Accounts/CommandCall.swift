@@ -118,7 +118,9 @@ struct CommandCall: Sendable {
     }
 
     private mutating func send(_ shares: [GroupShare]) -> AccountCall.Next {
-        let partition = context.referral?.partition ?? command.partition ?? .moderation
+        guard let partition = context.referral?.partition ?? command.partition else {
+            unreachable("a command without a partition must be divided among the groups")
+        }
         let sent = context == CallContext() ? command : .partition(.informed(command, context))
         stage = .command
         let group = shares.share(of: partition).group
