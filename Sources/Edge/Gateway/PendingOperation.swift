@@ -48,9 +48,6 @@ enum PendingOperation: Sendable {
     indirect case archive(ArchiveReview)
 
     // Requests for things that clients can do without if the request fails.
-    /// The look-up of the message groups of a user whose home node is gone. Old clients then expect
-    /// `gap` frames for their recently active chats.
-    case lostHome
     /// The query for whose presence a session may see.
     case watch(ConnectionID)
     /// The query for who gets a `typing` frame, or a `signal` frame with an app's own data.

@@ -194,7 +194,6 @@ extension GatewayInstance {
         case .key(let check): keyFound(answer, for: check)
         case .join(let connection): joinChatsFound(answer, connection)
         case .updates(let user, let group): updatesFound(answer, for: user, in: group)
-        case .lostHome: groupsFoundAfterLostHome(answer)
         case .archive(var review):
             let next = archives.advance(&review, with: answer, at: now)
             if let next { ask(next, .archive(review)) } else { startArchiveReviews() }

@@ -31,9 +31,6 @@ extension GatewayInstance {
         relocations.reviewed = end
         relocations.reviewAt =
             end < sockets.slotsCount ? now.monotonic + Self.reviewInterval : nil
-        // `reviewHome` may have found users who must get `gap` frames. Ask the replica groups which
-        // of their chats were recently active.
-        askForMissed()
         sendDueGoaways()
     }
 
@@ -49,12 +46,6 @@ extension GatewayInstance {
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
         if isAway(connection) { traffic.sessionsAway += 1 }
-        // The user's previous home node is gone. The user has missed nothing, but clients written
-        // for the first release expect `gap` frames then. In a large cluster, the user's message
-        // groups are looked up first, so that only those are asked.
-        if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user) {
-            if connected.isLarge { gaps.lostHomes.add(user) } else { gaps.homeLost(of: user) }
-        }
         guard settings.goawayPerSecondMaximum > 0 else { return }
         switch socket.relocation {
         case .announced, .queued: return

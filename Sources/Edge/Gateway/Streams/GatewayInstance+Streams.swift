@@ -98,23 +98,8 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// A user whose home node is gone gets a `gap` frame for each recently active chat, because
-    /// clients written for the first release expect that. `answer` has the user's chat list, which
-    /// names the message groups to ask. A failed look-up is not retried, since the user has missed
-    /// nothing.
-    mutating func groupsFoundAfterLostHome(_ answer: ClusterResponse) {
-        gaps.lostHomes.answered()
-        if case .list(let found) = answer {
-            gaps.homeLost(of: found.user, in: found.positions.map(\.group))
-        }
-        askForMissed()
-    }
-
     /// Sends the queries for what users have missed, until too many are unanswered.
     mutating func askForMissed() {
-        while let user = gaps.lostHomes.next() {
-            ask(.list(ListRequest(user: user, since: [], before: nil, limit: 1)), .lostHome)
-        }
         while let question = gaps.nextQuestion(for: sessions, at: now.monotonic) {
             // The answer will not say who has blocked this user, so check again whose presence the
             // user may see.

@@ -39,9 +39,6 @@ struct StreamGaps: Sendable {
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
     }
 
-    /// How many log entries of each message group `homeLost` looks back.
-    private static let recentEntriesCount: UInt64 = 1_000
-
     private var groups: StreamingGroups
     /// How far the stream of each group has come; without those that have not begun.
     private var streams: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
@@ -53,9 +50,6 @@ struct StreamGaps: Sendable {
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
-    /// The users whose home node is gone, and whose message groups must be looked up: see
-    /// `homeLost`.
-    var lostHomes = LostHomes()
 
     /// Whether each message group has begun to stream.
     private(set) var hasMessageStreams = false
@@ -164,19 +158,6 @@ struct StreamGaps: Sendable {
         guard !found.missing.isEmpty, sessions.isPresent(found.user) else { return false }
         for part in found.missing { addMissed(found.user, of: part.group, since: part.index) }
         return true
-    }
-
-    /// The user's home node is gone. The user has missed nothing, but clients written for the first
-    /// release expect a `gap` then, and fetch what is new. So they get one for each recently active
-    /// chat.
-    ///
-    /// - Parameter own: the groups with the user's chats; nil for all groups.
-    mutating func homeLost(of user: UserID, in own: [ReplicaGroupID]? = nil) {
-        for group in own ?? streams.keys where groups.concerns(group, user) {
-            guard let index = streams[group] else { continue }
-            let recent = LogIndex(index.rawValue - min(index.rawValue, Self.recentEntriesCount))
-            missed.add(user, of: group, since: recent)
-        }
     }
 
     /// The user was welcomed before all nodes had acknowledged the announcement `change`, so some

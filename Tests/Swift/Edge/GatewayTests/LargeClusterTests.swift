@@ -127,19 +127,6 @@ struct LargeClusterTests {
         #expect(rig.asked.map(\.question) == (publisher == 2 ? [.updates(ada, since: 1)] : []))
     }
 
-    @Test(arguments: [true, false])
-    func `after a lost home node only the user's groups are asked`(hasChat: Bool) throws {
-        var rig = Rig { $0.smallClusterNodesMaximum = 1 }
-        let user = Rig.user(0, home: 2)
-        _ = try rig.session(user)
-        rig.link(3)
-        let ring = Ring.balanced(over: [NodeID(1)], epoch: RingEpoch(4))
-        rig.act { $0.ringDidChange(ring, at: $1, into: &$2) }
-        let position = HeadsPosition(group: Rig.group, index: LogIndex(1))
-        rig.answerList([], positions: hasChat ? [position] : [])
-        #expect(rig.asked.map(\.question) == (hasChat ? [.updates(user)] : []))
-    }
-
     @Test(arguments: [20, 200] as [UInt16])
     func `a user of another node takes at most 11 bytes`(nodesCount: UInt16) {
         var connected = ConnectedUsers()

@@ -103,32 +103,15 @@ import Testing
         #expect(rig.gateway.counters.sentHome == 1)
     }
 
-    @Test func `who loses the home node is told of recent chats, and keeps the session`() throws {
+    @Test func `who loses the home node keeps the session, and has missed nothing`() throws {
         var rig = Rig()
         rig.link(2)
-        let user = Rig.user(0, home: 2)
-        let client = try rig.session(user)
+        let client = try rig.session(Rig.user(0, home: 2))
         _ = try rig.frames(on: client)
-        rig.stream(through: 5_000)
         rig.act { $0.peerLost(NodeID(2), at: $1, into: &$2) }
-        #expect(rig.asked.isEmpty)
         follow(Self.ring(4, home: 1), &rig)
-        #expect(rig.asked.map(\.question) == [.updates(user, since: 4_000)])
-        let changed = ChatUpdate.changed(ChatID(4), head: SequenceNumber(9), read: nil)
-        rig.answer(.page(.updates([changed], isDone: true)))
-        #expect(
-            try rig.frames(on: client) == [
-                .gap(push: 1, chat: ChatID(4), head: SequenceNumber(9))
-            ])
-        #expect(rig.closed.isEmpty)
-    }
-
-    @Test func `a home node that gives up users is no reason to tell them of chats`() throws {
-        var rig = Rig()
-        rig.link(2)
-        _ = try rig.session(Rig.user(0, home: 2))
-        follow(Self.ring(4, home: 1), &rig)
-        #expect(rig.asked.isEmpty)
+        #expect(rig.asked.isEmpty && rig.closed.isEmpty)
+        #expect(try rig.frames(on: client).isEmpty)
     }
 
     // MARK: - Many
