@@ -442,11 +442,11 @@ check("a group begins with its settings, and an event names ignored fields", asy
   const [anna, app] = await Promise.all([person(), open({ key })]);
   const ignored = [];
   for (const client of [anna, app]) client.on("ignored", ({ fields }) => ignored.push(...fields));
-  const chat = await anna.chats.createGroup({ members: [], post: "admins", slow_s: -1 });
+  const chat = await anna.chats.createGroup({ members: [], post: "admins" });
   assert.equal(anna.chats.get(chat).post, "admins");
   await anna.chats.changeSettings(chat, { muted: true });
   await app.backEnd.changeUser(anna.user, { name: "anna" });
-  assert.deepEqual(ignored, ["slow_s", "muted", "name"]);
+  assert.deepEqual(ignored, ["muted", "name"]);
 });
 
 check("a key creates users, imports, and acts on behalf of them", async () => {

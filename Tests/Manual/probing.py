@@ -9,10 +9,8 @@ from scene import Caller
 WRONG = [[0]]
 # A wrong value of these is named in `ignored`, not refused, so they need tests of their own.
 LENIENT = {
-    "createChat": {"avatar", "about", "post", "slow_s"},
     "createUser": {"email_confirmed"},
     "editProfile": {"email_confirmed"},
-    "putSettings": {"until_message"},
     "removeDevice": {"password", "otp"},
 }
 # The fields that a call reads only beside another one.

@@ -49,8 +49,8 @@ class Fields(unittest.TestCase):
         entries = self.ben.entries(chat).values()
         self.assertEqual([entry["settings"] for entry in entries], [settings, picture])
 
-    def test_wrong_settings_do_not_fail_a_creation(self):
-        wrong = {"avatar": self.ben.upload(b"his"), "about": "a" * 1025, "slow_s": "5"}
+    def test_a_picture_of_another_user_does_not_fail_a_creation(self):
+        wrong = {"avatar": self.ben.upload(b"his")}
         created = self.anna.call("POST", "/v1/chats", self.group | wrong | {"post": "admins"})
         self.assertCountEqual(created["ignored"], wrong)
         entries = self.ben.entries(created["chat"]).values()

@@ -36,20 +36,16 @@ public struct UserImport: AdminShape {
 /// The response to an import: the account's id.
 public struct UserImported: AdminShape {
     public var user: UserID
-    /// Whether the e-mail address was left out of the account because it has a control character.
-    public var isEmailLeftOut = false
 
     public init(user: UserID) { self.user = user }
 
     public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
-        if isEmailLeftOut { json.member("email_left_out", true) }
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "answer")
         user = try fields.named("user")
-        isEmailLeftOut = try fields.flagIfAny("email_left_out")
     }
 }
 

@@ -79,8 +79,8 @@ extension AssertionRequest: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         assertion = try fields.optionalText("assertion")
-        // Earlier releases ignored `issuer` in a request with an assertion or a name, so it is
-        // still ignored there.
+        // Beside an assertion or a name, `issuer` belongs to another form of the body, so the answer
+        // lists it as ignored.
         if assertion == nil, fields.optional("name") == nil, fields.optional("issuer") != nil {
             code = try AuthorizationCode(from: fields)
         }

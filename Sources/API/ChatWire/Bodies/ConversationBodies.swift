@@ -170,7 +170,10 @@ extension GroupRequest {
         self.init(title: try fields.optionalText("title"), members: Self.set(of: members))
         history = try fields.optionalChoice("history") ?? .all
         isReused = try fields.optionalFlag("reuse") ?? false
-        settings = GroupSettings(validIn: fields)
+        settings = try GroupSettings(ofNewGroup: fields)
+        if let field = GroupEdit(settings: settings).invalidField {
+            throw .invalidField(field.name, field.reason)
+        }
         isSealed = try fields.optionalFlag("sealed") ?? false
     }
 

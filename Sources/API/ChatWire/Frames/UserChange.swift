@@ -99,9 +99,7 @@ extension SettingsRequest: JSONBody {
             .map { $0 == .mentions }
         isPinned = try fields.optionalFlag("pinned")
         isArchived = try fields.optionalFlag("archived")
-        // Earlier releases accepted any value here. So a wrong value is not refused. The answer
-        // only lists the field among those that were ignored.
-        isArchivedUntilMessage = fields.optional("until_message")?.bool == true
+        isArchivedUntilMessage = try fields.optionalFlag("until_message") ?? false
         hiddenThrough = try fields.optionalSequence("hidden_through")
     }
 }

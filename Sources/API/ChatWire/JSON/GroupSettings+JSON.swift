@@ -12,18 +12,12 @@ extension GroupSettings {
         json.member("data", document: data?.json)
     }
 
-    /// Reads the settings for a new group chat, and leaves out those with invalid values. Earlier
-    /// releases accepted any value in these fields, so a wrong one must not fail the creation.
-    init(validIn fields: Fields) {
-        func valid(_ one: GroupSettings) -> GroupSettings? {
-            GroupEdit(settings: one).invalidField == nil ? one : nil
-        }
-        let seconds = fields.optional("slow_s")?.integer.flatMap { UInt32(exactly: $0) }
+    /// Reads the settings that a new group chat takes.
+    init(ofNewGroup fields: Fields) throws(ErrorReport) {
         self.init(
-            avatar: valid(GroupSettings(avatar: fields.optional("avatar")?.string))?.avatar,
-            about: valid(GroupSettings(about: fields.optional("about")?.string))?.about,
-            posting: fields.optional("post")?.string.flatMap { Posting(jsonName: $0) },
-            slowSeconds: valid(GroupSettings(slowSeconds: seconds))?.slowSeconds)
+            avatar: try fields.optionalText("avatar"), about: try fields.optionalText("about"),
+            posting: try fields.optionalChoice("post"),
+            slowSeconds: try fields.optionalNumber("slow_s").map { UInt32(clamping: $0) })
     }
 
     /// The JSON names of the settings that are given.
@@ -37,10 +31,7 @@ extension GroupSettings {
     }
 
     init(_ fields: Fields) throws(ErrorReport) {
-        self.init(
-            avatar: try fields.optionalText("avatar"), about: try fields.optionalText("about"),
-            posting: try fields.optionalChoice("post"),
-            slowSeconds: try fields.optionalNumber("slow_s").map { UInt32(clamping: $0) })
+        try self.init(ofNewGroup: fields)
         expireSeconds = try fields.optionalNumber("expire_s").map { UInt32(clamping: $0) }
         isSealed = try fields.optionalFlag("sealed") ?? false
         data = try fields.appData()

@@ -158,6 +158,6 @@ struct CreateChat: Operation {
 
     private var end: Step {
         let result = OperationResult.body(status: isNew ? 201 : 200, body.encoded())
-        return .end(result.ignoring(missing + wanted.invalidSettings))
+        return .end(result.ignoring(missing))
     }
 }

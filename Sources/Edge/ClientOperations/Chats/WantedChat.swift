@@ -12,9 +12,6 @@ struct WantedChat: Sendable {
     /// Whether new members may read earlier messages; nil unless the request says so.
     private var history: HistoryAccess?
     private(set) var settings = GroupSettings()
-    /// The names of requested settings with invalid values. `PATCH` would refuse them, but a
-    /// creation only lists them as ignored.
-    private(set) var invalidSettings: [String] = []
     /// The earlier time at which an import wants the chat to be created.
     let importTime: WallTime?
 
@@ -29,9 +26,6 @@ struct WantedChat: Sendable {
             members = Set(
                 group.members + (request.managesChats(with: .members) ? [] : [request.user]))
             if request.body["history"] != nil { history = group.history }
-            invalidSettings = ["avatar", "about", "post", "slow_s"].filter {
-                request.body[$0] != nil && !group.settings.fieldNames.contains($0)
-            }
         }
         settings.data = app.data
         if app.external == nil { members = nil }

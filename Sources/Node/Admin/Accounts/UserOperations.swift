@@ -145,14 +145,13 @@ struct ImportUser: AdminOperation {
         .userImport(name: input.name)
     }
 
-    /// The e-mail address, unless it has a control character: a line break would add a header to a
-    /// mail. The account is still created without it, since the `clusterctl` of earlier releases
-    /// sends such addresses unchecked.
-    private var email: String? {
-        input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
-    }
-
     func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        let email: String? = input.email
+        // A line break in the address would add a header to a mail.
+        if EmailAddress.hasControlCharacter(email ?? "") {
+            let message: String = "email: must not contain a control character"
+            return [.refuse(400, AdminError(code: "invalid_field", message: message))]
+        }
         let hash = Bytes(input.hash)
         guard let external = input.external else {
             let command = MembershipCommand.register(
@@ -168,9 +167,7 @@ struct ImportUser: AdminOperation {
     func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
-            var imported = UserImported(user: user)
-            imported.isEmailLeftOut = email != input.email
-            return [.audit, respond(imported, status: 201)]
+            return [.audit, respond(UserImported(user: user), status: 201)]
         case .membership(.app(.user(let user, isNew: false))):
             let message = "the account \(user) has this external id, and stays as it is"
             return [.refuse(409, AdminError(code: "name_taken", message: message))]

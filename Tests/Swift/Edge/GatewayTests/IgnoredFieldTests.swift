@@ -58,10 +58,29 @@ struct IgnoredFieldTests {
         #expect(cut.utf8.count < 3_000 && cut.hasSuffix(", ..."))
     }
 
-    @Test(arguments: [#"true,"archived":false"#, #"1,"archived":true"#])
-    func `until_message needs a flag and an archiving`(rest: String) throws {
+    @Test(arguments: [
+        ("slow_s", #""5""#), ("slow_s", "86401"), ("post", #""some""#), ("avatar", #""../x""#),
+        ("about", "\"\(String(repeating: "a", count: 1_025))\""),
+    ])
+    func `a new group with a wrong setting is refused`(field: String, value: String) throws {
         var rig = Rig()
-        let (client, body) = (rig.connect(), #"{"until_message":\#(rest)}"#)
+        let (client, body) = (rig.connect(), #"{"kind":"group","members":[],"\#(field)":\#(value)}"#)
+        try rig.request(.post, "/v1/chats", body: body, token: Self.token, on: client)
+        let report = try ErrorReport(decoding: try #require(try rig.response(on: client)).body)
+        #expect(report.code == .invalidField && report.field == field)
+    }
+
+    @Test func `until_message must be a flag`() throws {
+        var rig = Rig()
+        let (client, body) = (rig.connect(), #"{"until_message":1,"archived":true}"#)
+        try rig.request(.put, "/v1/chats/4/settings", body: body, token: Self.token, on: client)
+        let report = try ErrorReport(decoding: try #require(try rig.response(on: client)).body)
+        #expect(report.code == .invalidField && report.field == "until_message")
+    }
+
+    @Test func `until_message needs an archiving`() throws {
+        var rig = Rig()
+        let (client, body) = (rig.connect(), #"{"until_message":true,"archived":false}"#)
         try rig.request(.put, "/v1/chats/4/settings", body: body, token: Self.token, on: client)
         rig.answer(.membership(.recorded))
         #expect(try rig.response(on: client)?.headers["Rookery-Ignored"] == "until_message")

@@ -140,23 +140,18 @@ struct AdminTests {
         #expect(try AdminError.decode(missing.body).code == "not_found")
     }
 
-    @Test("imports an account without an address that has a line break", arguments: [nil, "U1"])
-    func leavesOutAddress(external: String?) throws {
+    @Test("refuses to import an address that has a line break", arguments: [nil, "U1"])
+    func refusesAddress(external: String?) throws {
         var cluster = try Cluster()
         // An external id needs the groups to have their rules.
         _ = try cluster.register("anna")
         var account = UserImport(name: "carl", displayName: "Carl", hash: "secret of Carl's")
         (account.email, account.external) = ("carl@mail.example\r\nBcc: x@mail.example", external)
         let response = try cluster.ask(AdminRoutes.importUser(account), at: 1)
-        try #require(response.status == 201, "\(response.body.text ?? "")")
-        let imported = try UserImported.decode(response.body)
-        #expect(imported.isEmailLeftOut)
-        let request = TokenRequest(name: "carl", device: "a test")
-        let issued = try IssuedToken.decode(
-            try cluster.ask(AdminRoutes.issueToken(request), at: 1).body)
-        let carl = Person(user: imported.user, token: Bytes(issued.token), home: 0)
-        let own = try cluster.call(.ownUser, by: carl, at: 0)
-        #expect(own.status == 200 && own.body.text?.contains("mail.example") == false)
+        #expect(response.status == 400)
+        #expect(try AdminError.decode(response.body).message.hasPrefix("email: "))
+        account.email = "carl@mail.example"
+        #expect(try cluster.ask(AdminRoutes.importUser(account), at: 1).status == 201)
     }
 
     @Test("imports accounts and issues tokens that work")
