@@ -13,13 +13,6 @@ from tour import Tour
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "generated"
 GENERATOR = ("openapi-generator-cli", "java")
-RELEASED_PYTHON = {
-    "ConversationRequest(kind=Kind.DIRECT": 'DirectRequest(kind="direct"',
-    "Registration(": "UserRequest(",
-    "LogIn(": "SessionRequest(",
-    "MessageDraft(": "NewMessage(",
-    "import ConversationRequest,": "import DirectRequest, NewMessage, SessionRequest, UserRequest,",
-}
 
 
 def without_nulls(value):
@@ -65,14 +58,10 @@ class GeneratedClients(unittest.TestCase):
     def test_python(self) -> None:
         output = follow(self.manual("Python"), self.cluster, self.folder)
         self.assertIn("Ben reads: Hello\n", output)
-        # Programs of release 0.5 pass the forms themselves, and get `OkFrame` for a `watch`.
-        program = (self.folder / "chat.py").read_text()
-        for present, released in RELEASED_PYTHON.items():
-            program = program.replace(present, released)
-        program += "from rookery.models import PolledFrames\n"
+        program = "from rookery.models import PolledFrames\n"
         program += 'print(PolledFrames.from_dict({"frames": [{"op": "ok", "id": 1}], "ack": 1}))\n'
-        (self.folder / "released.py").write_text(program)
-        self.assertRegex(self.run_script("python3 released.py"), r"Ben reads: Hello\n.*\[OkFrame")
+        (self.folder / "frames.py").write_text(program)
+        self.assertIn("[WatchOk", self.run_script("python3 frames.py"))
 
     @needs(*GENERATOR, "tsc", "node")
     def test_typescript(self) -> None:

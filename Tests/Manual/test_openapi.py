@@ -28,7 +28,7 @@ KEYWORDS = set(
     """$ref type format const enum pattern minLength maxLength minimum maximum items maxItems
     properties required additionalProperties description""".split()
 )
-KEYWORDS_OF_NAMED = {"oneOf", "discriminator", "propertyNames", "allOf", "x-forms"}
+KEYWORDS_OF_NAMED = {"oneOf", "discriminator", "propertyNames", "x-forms"}
 # The manual's command for Kotlin maps each of these.
 UNIONS = {"UserChange", "ClientFrame", "ServerFrame", "FrameID", "HookEvent"}
 

@@ -43,13 +43,6 @@ extension Schema {
         return Schema(form: .object(object))
     }
 
-    /// This object under a second name. The OpenAPI document keeps the first name too.
-    func renamed(_ name: String) -> Schema {
-        var object = asObject
-        (object.name, object.original) = (name, self)
-        return Schema(form: .object(object))
-    }
-
     /// The strings that this schema allows; empty unless it lists them.
     var words: [String] {
         switch form {

@@ -24,8 +24,6 @@ public struct Schema: Equatable, Sendable {
         var decidingMember: String?
         /// The names of members that this object must not have.
         var excluded: [String] = []
-        /// The object from which `renamed` has made this one.
-        var original: Schema?
     }
 
     indirect enum Form: Equatable, Sendable {

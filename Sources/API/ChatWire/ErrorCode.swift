@@ -46,7 +46,7 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     case tooLong = "too_long"
     /// A body or a field has too many bytes.
     case tooLarge = "too_large"
-    /// The session is on another node, which the error's `url` names.
+    /// No node sends it. It stands for an unknown code that advises a retry on another node.
     case wrongNode = "wrong_node"
     /// This error and the next three say in `after_ms` how long to wait.
     case rateLimited = "rate_limited"

@@ -74,7 +74,6 @@ struct NamedSchemas {
             let names: JSONValue = ["enum": .array(object.excluded.map(JSONValue.text))]
             definition.set("propertyNames", to: ["not": names])
         }
-        if let original = object.original { definition.set("allOf", to: [json(original)]) }
         return .object(definition)
     }
 

@@ -108,7 +108,9 @@ extension Schema {
             "attachment_bytes?": number, "messages_per_second?": number, "messages_burst?": number,
         ])
 
-    private static let okFrame: Schema = object("OkFrame", ["op": word("ok"), "id": frameID])
+    /// The answer to `watch` has no further fields, so it fits every `ok`. OpenAPI Generator ignores
+    /// exclusions, and tries variants in alphabetical order, so this name must come last.
+    private static let okFrame: Schema = object("WatchOk", ["op": word("ok"), "id": frameID])
 
     /// The kinds of `ok`. They share their `op`, so each excludes the fields that mark the others.
     private static let okFrames: [Schema] = [
@@ -116,10 +118,7 @@ extension Schema {
         object("GetOk", extending: okFrame, entryPage, with: [:]),
         object("SyncOk", extending: okFrame, conversationPage, with: [:]),
         object("CallOk", extending: okFrame, with: ["status": number, "body?": anyJSON]),
-        // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. This
-        // variant has no further fields, so it fits every `ok` and must come last. Under the name
-        // `OkFrame`, it would come before `SendOk` and `SyncOk`.
-        okFrame.renamed("WatchOk"),
+        okFrame,
     ].map { $0.excluding(["seq", "entries", "chats", "status"]) }
 
     private static let answers: [Schema] = [

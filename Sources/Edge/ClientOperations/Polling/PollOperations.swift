@@ -44,8 +44,7 @@ struct ReceiveFrames: Operation {
     static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "receiveFrames", query: ["ack?": .number, "wait_ms?": .number],
-        answers: [200: .object("PolledFrames", ["ack": .number, "frames": .list(.serverFrame)])],
-        errors: [.wrongNode])
+        answers: [200: .object("PolledFrames", ["ack": .number, "frames": .list(.serverFrame)])])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -64,7 +63,7 @@ struct PostFrames: Operation {
         "postFrames",
         body: .object(
             "PostedFrames", ["frames": .list(.clientFrame, atMost: PolledFrames.countMaximum)]),
-        answers: [202: .nothing], errors: [.wrongNode])
+        answers: [202: .nothing])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -76,7 +75,7 @@ struct PostFrames: Operation {
 
 struct EndPolling: Operation {
     static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never, audit: .never)
-    static let contract = Contract("endPolling", answers: [204: .nothing], errors: [.wrongNode])
+    static let contract = Contract("endPolling", answers: [204: .nothing])
     private let request: PollRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
