@@ -33,7 +33,7 @@ public struct ConversationHead: Hashable, Sendable {
     public var hasMoreUnread = false
     /// When the first of the unread messages expires. The client must then fetch the counts again.
     public var recount: WallTime?
-    /// The time of the last activity, by which the chat list is ordered. Nil from earlier releases.
+    /// The time of the last activity, by which the chat list is ordered.
     public var active: WallTime?
     public var preview = RowPreview.newest
     /// The other user of a direct chat, or up to four other members of a group chat without a

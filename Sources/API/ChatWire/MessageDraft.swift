@@ -64,8 +64,7 @@ extension MessageDraft: JSONBody {
         let amendment = extras?.amendment
         amendment?.writeMembers(into: &json)
         if let id { json.member("client_id", id) }
-        // An encrypted message is sent without `text`. So a node of a release without sealed chats
-        // refuses it, and does not store an empty message.
+        // An encrypted message is sent without `text`.
         let hasText = extras?.ciphertext == nil || !text.isEmpty
         if amendment == nil || amendment?.action == .edit, hasText { json.member("text", text) }
         extras?.ciphertext?.writeMembers(into: &json)

@@ -21,7 +21,7 @@ extension EntryFrame {
         for detail in entry.details { show(detail) }
         // Clients calculate the chat's digest, a running hash, from the hash of each entry's
         // content. That hash is sent if a client may be unable to calculate it: the parsed value of
-        // `data` does not give back its exact bytes, and old clients do not know the newer fields.
+        // `data` does not give back its exact bytes, and clients need not hash the newer fields.
         if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
     }
 

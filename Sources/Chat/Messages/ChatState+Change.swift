@@ -70,8 +70,8 @@ extension ChatState {
             if storedRare != nil {
                 rare.commits.forgetWelcomes(for: change.actor, on: devices.removed)
             }
-            // Tell the chat that a member's devices have changed. Released clients accept no new
-            // kind of entry, so this is a `settings` entry that changes no setting.
+            // Tell the chat that a member's devices have changed. This is a `settings` entry that
+            // changes no setting.
             var entry = entry(.settings, by: change.actor, users: [], at: position)
             entry.details = [.devices(devices)]
             return append(entry, removed: nil, at: position, into: &effects)

@@ -5,8 +5,8 @@ internal import Base
 ///
 /// It keeps the parent's log index, time and flushes, so the flushed state of its chats and the
 /// history files stay as they are. Before format 6 it also keeps the records of all deleted
-/// messages (`Erasures`), even those of other partitions, because nodes of earlier releases must
-/// make the same successor.
+/// messages (`Erasures`), even those of other partitions, because a split in a stored log must
+/// give the same successor again.
 struct SuccessorSnapshot: MachineSnapshot {
     let parent: MessageSnapshot
     let partitions: PartitionRange

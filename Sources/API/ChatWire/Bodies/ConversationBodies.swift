@@ -35,8 +35,7 @@ public struct ConversationAnswer: Hashable, Sendable {
     public var chat: ChatID
     /// The first entry of a new chat, or the newest entry of an existing one.
     public var seq: SequenceNumber
-    /// Confirms that the chat is end-to-end encrypted, as requested. A node of a release without
-    /// sealed chats leaves the field out, which shows the client that the chat is not encrypted.
+    /// Confirms that the chat is end-to-end encrypted, as requested.
     public var isSealed = false
     /// The fields of the request that have not taken effect.
     public var ignored: [String] = []

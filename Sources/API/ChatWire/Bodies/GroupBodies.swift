@@ -12,8 +12,7 @@ public struct GroupEditRequest: Hashable, Sendable {
 public struct GroupEditAnswer: Hashable, Sendable {
     /// From the entry with this `seq` on, the chat has the requested values.
     public var seq: SequenceNumber
-    /// Echoes the request's `expire_s`. A node of a release without expiry leaves it out, which
-    /// shows the client that the field had no effect.
+    /// Echoes the request's `expire_s`.
     public var expireSeconds: UInt32?
 
     public init(seq: SequenceNumber) { self.seq = seq }

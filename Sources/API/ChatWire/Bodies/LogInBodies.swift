@@ -57,7 +57,7 @@ public struct LogInsAnswer: Hashable, Sendable {
     /// Whether the stricter rules for passwords and log-ins apply: the setting `accounts.strict`.
     public var isStrict = false
     /// The setting `accounts.reach`, which says whom users can find and write to: `everybody` or
-    /// `shared_chat`. Nil from earlier releases.
+    /// `shared_chat`.
     public var reach: String?
 
     public init(isRegistrationOpen: Bool, hasPasswordReset: Bool, providers: [Provider]) {

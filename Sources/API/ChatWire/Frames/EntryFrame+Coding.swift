@@ -18,7 +18,7 @@ extension EntryFrame {
         if !isDeleted { json.member("text", ifAny: text) }
         json.member("target", ifAny: target)
         // A group chat that a server key has created can have no members, so its first `join` or
-        // last `leave` can name nobody. Programs of older releases expect `users` even then.
+        // last `leave` can name nobody. These kinds have `users` even then.
         if users.isEmpty, kind == .join || kind == .leave { json.emptyList("users") }
         json.members("users", users)
         json.member("more", ifTrue: hasMore)
@@ -97,7 +97,7 @@ extension EntryFrame {
             added: try change.identifiers("added"), removed: try change.identifiers("removed"))
     }
 
-    /// Whether the digest covers a field that clients of early releases do not know.
+    /// Whether the digest covers a field that the manual lets clients leave out of their calculation.
     public var hasNewerFields: Bool {
         !editedFields.isEmpty || moderator != nil || thread != nil || sealed != nil
             || devices != nil

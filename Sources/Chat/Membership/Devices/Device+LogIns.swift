@@ -9,9 +9,9 @@ internal import MembershipWire
 // each refresh token has the next `serial` number.
 //
 // Commands from before format 4 have no `LogInTerms` (the client's address and the age limit). On a
-// device without a `LogInList`, they follow the old rules, because nodes of earlier releases apply
-// them too. On a device with a list, they use the list. That happens when a node sends such a
-// command before it has heard that the upgrade is finished.
+// device without a `LogInList`, they follow the old rules, so that stored logs give the same state
+// again. On a device with a list, they use the list. A log has that case if a node sent such a
+// command before it had heard that the upgrade to format 4 was finished.
 
 extension Device {
     enum Outcome: Sendable {

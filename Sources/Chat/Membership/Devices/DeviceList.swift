@@ -83,8 +83,8 @@ struct DeviceList: Sendable {
 
     /// Ends all log-ins after the command `voidTokens` has invalidated all tokens, so that lists no
     /// longer show them. Devices without a `LogInList`, which have only log-ins from before format
-    /// 4, stay as they are, because nodes of earlier releases apply that command too, and must
-    /// reach the same state.
+    /// 4, stay as they are, because stored logs of earlier formats have that command too, and must
+    /// give the same state again.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()

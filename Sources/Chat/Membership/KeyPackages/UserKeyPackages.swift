@@ -165,7 +165,7 @@ struct UserKeyPackages: Hashable, Sendable {
         return given
     }
 
-    /// The index of the stock that answers a claim. Apps for earlier releases name no suite. So a
+    /// The index of the stock that answers a claim. Naming a suite is optional. So a
     /// claim without a suite takes any stock, and prefers one with a suite, which is newer. A claim
     /// for a suite that the device lacks falls back on the stock without a suite.
     private func place(of device: DeviceID, for suite: UInt16?, at now: WallTime) -> Int? {

@@ -264,7 +264,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         guard let before = users[index].settings[chat]?.request else { return .recorded }
         let isDeclined = request?.isDeclined == true
-        // Earlier clients know nothing of chat requests, but they hide an archived chat.
+        // A declined chat is archived too, and comes back if it is accepted later.
         if isDeclined != before.isDeclined {
             users[index].settings[chat]?.setArchived(to: isDeclined)
         }

@@ -4,8 +4,8 @@ import Credentials
 import MembershipWire
 import Settings
 
-// The errors of log-ins and of sensitive changes to an account. Released clients cannot read a new
-// error code, so these errors share a few codes, and `field` tells them apart.
+// The errors of log-ins and of sensitive changes to an account. They share a few codes, and `field`
+// tells them apart.
 extension ErrorReport {
     /// For an assertion: a JSON Web Token with which a user logs in, signed by the app's server or
     /// by an identity provider.

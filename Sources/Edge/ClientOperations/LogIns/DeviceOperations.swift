@@ -45,8 +45,7 @@ struct RemoveDevice: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         command = AccountCommand(request.user, .removeDevice(try request.id()))
-        // Read the password from the body only under the setting `accounts.strict`. Clients of
-        // earlier releases may send anything in the body.
+        // Only under the setting `accounts.strict` does the call need proof, and so read its body.
         check = request.isStrict ? try ProofCheck(request) : ProofCheck(Proof(), of: request)
     }
 

@@ -15,8 +15,8 @@ extension OperationRequest {
         identity.epoch == nil ? .trusted : .logIn(identity.logIn, nil, isStrict: isStrict)
     }
 
-    /// Checks a new `email`. Without `accounts.strict` it need not be an address, since existing
-    /// apps may store any text there. Control characters are always refused: a line break could add
+    /// Checks a new `email`. Without `accounts.strict` it need not be an address, so apps may
+    /// store any text there. Control characters are always refused: a line break could add
     /// a header to a mail that the operator's webhook writes.
     func check(email: String?) throws(ErrorReport) {
         guard let email, !email.isEmpty else { return }
