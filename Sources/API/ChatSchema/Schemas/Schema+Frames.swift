@@ -108,8 +108,8 @@ extension Schema {
             "attachment_bytes?": number, "messages_per_second?": number, "messages_burst?": number,
         ])
 
-    /// The answer to `watch` has no further fields, so it fits every `ok`. OpenAPI Generator ignores
-    /// exclusions, and tries variants in alphabetical order, so this name must come last.
+    /// The answer to `watch` has no further fields, so it fits every `ok`. OpenAPI Generator
+    /// ignores exclusions, and tries variants in alphabetical order, so this name must be last.
     private static let okFrame: Schema = object("WatchOk", ["op": word("ok"), "id": frameID])
 
     /// The kinds of `ok`. They share their `op`, so each excludes the fields that mark the others.

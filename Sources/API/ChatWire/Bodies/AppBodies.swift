@@ -79,8 +79,8 @@ extension AssertionRequest: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         assertion = try fields.optionalText("assertion")
-        // Beside an assertion or a name, `issuer` belongs to another form of the body, so the answer
-        // lists it as ignored.
+        // Beside an assertion or a name, `issuer` belongs to another form of the body, so the
+        // answer lists it as ignored.
         if assertion == nil, fields.optional("name") == nil, fields.optional("issuer") != nil {
             code = try AuthorizationCode(from: fields)
         }

@@ -97,7 +97,7 @@ extension EntryFrame {
             added: try change.identifiers("added"), removed: try change.identifiers("removed"))
     }
 
-    /// Whether the digest covers a field that the manual lets clients leave out of their calculation.
+    /// Whether the digest covers a field that clients may leave out of their calculation.
     public var hasNewerFields: Bool {
         !editedFields.isEmpty || moderator != nil || thread != nil || sealed != nil
             || devices != nil

@@ -75,8 +75,8 @@ struct LogInList: Sendable {
     func index(of generation: UInt32) -> Int? { all.firstIndex { $0.generation == generation } }
 
     /// Returns whether the least recently used log-in was evicted. Its push token and key packages
-    /// stay until a log-in of the device is ended: some apps log in at each start, and
-    /// register their push token only once.
+    /// stay until a log-in of the device is ended: some apps log in at each start, and register
+    /// their push token only once.
     mutating func add(_ logIn: LogIn) -> Bool {
         invariant(logIn.generation >= next, "generation \(logIn.generation) was given before")
         next = logIn.generation + 1

@@ -64,7 +64,9 @@ struct IgnoredFieldTests {
     ])
     func `a new group with a wrong setting is refused`(field: String, value: String) throws {
         var rig = Rig()
-        let (client, body) = (rig.connect(), #"{"kind":"group","members":[],"\#(field)":\#(value)}"#)
+        let (client, body) = (
+            rig.connect(), #"{"kind":"group","members":[],"\#(field)":\#(value)}"#
+        )
         try rig.request(.post, "/v1/chats", body: body, token: Self.token, on: client)
         let report = try ErrorReport(decoding: try #require(try rig.response(on: client)).body)
         #expect(report.code == .invalidField && report.field == field)

@@ -1,7 +1,6 @@
 import Base
 import ClusterRequests
 import Gateway
-import Placement
 import Settings
 import Testing
 

@@ -85,7 +85,9 @@ struct NewCallTests {
     @Test func `an operator's view of a user waits for the upgrade too`() {
         var view = UserView(of: UserID(3), target: "/v1/novelties/4", offsetBytes: 0)
         let time = WallTime(milliseconds: 0)
-        guard case .refused(404, "unknown_op", _) = view.start(at: time, in: .oldestServed, among: Self.table),
+        guard
+            case .refused(404, "unknown_op", _) = view.start(
+                at: time, in: .oldestServed, among: Self.table),
             case .ask(.lookUp(.counts)) = view.start(at: time, in: .newest, among: Self.table)
         else {
             Issue.record("the view must refuse the call in the older format only")

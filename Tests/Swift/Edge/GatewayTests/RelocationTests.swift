@@ -3,7 +3,6 @@ import ChatWire
 import ClusterRequests
 import Gateway
 import HTTPWire
-import MessageWire
 import Placement
 import Settings
 import TestSupport
