@@ -1,5 +1,5 @@
-package import Base
-package import ChatTypes
+import Base
+import ChatTypes
 public import ChatWire
 public import MembershipWire
 

@@ -165,38 +165,44 @@ extension MembershipAnswer {
     /// Nil unless both are lists of the same kind. The first group's answer then stands for all, so
     /// each new kind of answer must be listed here.
     fileprivate func joined(with other: MembershipAnswer) -> MembershipAnswer? {
-        switch (self, other) {
-        case (.profiles(let one), .profiles(let other)): .profiles(one + other)
-        case (.visible(let one), .visible(let other)): .visible(one + other)
-        case (.privateReaders(let one), .privateReaders(let other)): .privateReaders(one + other)
-        case (.users(let one), .users(let other)): .users(one + other)
-        case (.pushRecipients(let one), .pushRecipients(let other)): .pushRecipients(one + other)
-        case (.filteringRecipients(let one), .filteringRecipients(let other)):
-            .filteringRecipients(one + other)
-        case (.blocks(let one), .blocks(let other)): .blocks(one + other)
-        case (.withheld(let one, let readers), .withheld(let other, let more)):
-            .withheld(zip(one, other).map(+), privateReaders: readers + more)
-        case (.app(.accounts(let one)), .app(.accounts(let other))): .app(.accounts(one + other))
-        case (.app(.externalIDs(let users, let chats)), .app(.externalIDs(let more, let others))):
-            .app(.externalIDs(users: users + more, chats: chats + others))
-        case (.app(.matchingAccounts(let one, let end)), .app(.matchingAccounts(let two, let cut))):
-            .app(.matchingAccounts(one + two, next: [end, cut].compactMap { $0 }.max()))
-        case (.app(.keys(let one)), .app(.keys(let other))):
-            .app(.keys((one + other).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
-        // The other group has answered with something else, such as a refusal.
-        case (.profiles, _), (.visible, _), (.privateReaders, _), (.users, _),
-            (.pushRecipients, _), (.filteringRecipients, _), (.blocks, _), (.withheld, _),
-            (.app(.accounts), _), (.app(.externalIDs), _), (.app(.matchingAccounts), _),
-            (.app(.keys), _):
-            nil
-        // Only one group gives these answers, or each group's is enough.
-        case (.app(.key), _), (.app(.reports), _), (.app(.audit), _), (.account, _), (.chats, _),
-            (.chat, _), (.image, _), (.invites, _), (.preview, _), (.outbox, _), (.counts, _),
-            (.refused, _), (.chatList, _), (.revocations, _), (.lastRevocations, _), (.devices, _),
-            (.friends, _), (.blocked, _), (.data, _), (.updates, _), (.settings, _), (.choices, _),
-            (.directory, _), (.bans, _), (.partition, _), (.timeline, _), (.logIns, _),
-            (.ownAccount, _), (.revokedAt, _):
-            nil
+        switch self {
+        case .profiles(let one):
+            if case .profiles(let more) = other { return .profiles(one + more) }
+        case .visible(let one):
+            if case .visible(let more) = other { return .visible(one + more) }
+        case .privateReaders(let one):
+            if case .privateReaders(let more) = other { return .privateReaders(one + more) }
+        case .users(let one):
+            if case .users(let more) = other { return .users(one + more) }
+        case .pushRecipients(let one):
+            if case .pushRecipients(let more) = other { return .pushRecipients(one + more) }
+        case .filteringRecipients(let one):
+            if case .filteringRecipients(let more) = other {
+                return .filteringRecipients(one + more)
+            }
+        case .blocks(let one):
+            if case .blocks(let more) = other { return .blocks(one + more) }
+        case .withheld(let one, let readers):
+            guard case .withheld(let two, let more) = other else { return nil }
+            return .withheld(zip(one, two).map(+), privateReaders: readers + more)
+        case .app(.accounts(let one)):
+            if case .app(.accounts(let more)) = other { return .app(.accounts(one + more)) }
+        case .app(.externalIDs(let users, let chats)):
+            guard case .app(.externalIDs(let more, let others)) = other else { return nil }
+            return .app(.externalIDs(users: users + more, chats: chats + others))
+        case .app(.matchingAccounts(let one, let end)):
+            guard case .app(.matchingAccounts(let two, let cut)) = other else { return nil }
+            return .app(.matchingAccounts(one + two, next: [end, cut].compactMap { $0 }.max()))
+        case .app(.keys(let one)):
+            guard case .app(.keys(let more)) = other else { return nil }
+            return .app(.keys((one + more).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
+        // Only one group gives these answers, or the first group's is enough.
+        case .app(.key), .app(.reports), .app(.audit), .account, .chats, .chat, .image, .invites,
+            .preview, .outbox, .counts, .refused, .chatList, .revocations, .lastRevocations,
+            .devices, .friends, .blocked, .data, .updates, .settings, .choices, .directory, .bans,
+            .partition, .timeline, .logIns, .ownAccount, .revokedAt:
+            break
         }
+        return nil
     }
 }
