@@ -35,8 +35,7 @@ public struct ConversationAnswer: Hashable, Sendable {
     public var chat: ChatID
     /// The first entry of a new chat, or the newest entry of an existing one.
     public var seq: SequenceNumber
-    /// Confirms that the chat is end-to-end encrypted, as requested. A node of a release without
-    /// sealed chats leaves the field out, which shows the client that the chat is not encrypted.
+    /// Confirms that the chat is end-to-end encrypted, as requested.
     public var isSealed = false
     /// The fields of the request that have not taken effect.
     public var ignored: [String] = []
@@ -170,7 +169,10 @@ extension GroupRequest {
         self.init(title: try fields.optionalText("title"), members: Self.set(of: members))
         history = try fields.optionalChoice("history") ?? .all
         isReused = try fields.optionalFlag("reuse") ?? false
-        settings = GroupSettings(validIn: fields)
+        settings = try GroupSettings(ofNewGroup: fields)
+        if let field = GroupEdit(settings: settings).invalidField {
+            throw .invalidField(field.name, field.reason)
+        }
         isSealed = try fields.optionalFlag("sealed") ?? false
     }
 
