@@ -1,6 +1,6 @@
 """Upgrades the previous release under load, goes back, upgrades again, grows and splits.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 """
 
 import argparse

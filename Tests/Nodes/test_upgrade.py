@@ -1,6 +1,6 @@
 """A cluster of the previous release is upgraded node by node.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 """
 
 import os
@@ -15,7 +15,7 @@ LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 OLD, NEW = pathlib.Path(LAST_RELEASE).resolve(), nodes.PROGRAMS
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 3, shards=1))
@@ -50,8 +50,11 @@ class Upgrade(unittest.TestCase):
         self.install(NEW, 0, 1, 2)
         self.install(OLD, 0)
         self.assert_refused(NEW, "upgrade", "finish", reason=f"n1 is not able to read {newest}")
+        # A node of the previous release does not take this for "finish".
+        self.assert_refused(NEW, "upgrade", "begin", "--node", "1", reason="an earlier version")
         cluster.order("backup", cluster.folder / "before")
         self.install(NEW, 0)
+        self.assertEqual(cluster.order("upgrade", "begin")["format"], earlier)
         self.assertEqual(cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
         self.assert_chat_works()
         self.assertEqual(cluster.order("status", "--wait", 60)["cluster_id"], cluster_id)

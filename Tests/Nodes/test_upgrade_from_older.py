@@ -1,7 +1,7 @@
-"""A cluster of release 0.7 writes a format that this program reads, but does not serve.
+"""A cluster of release 0.8 writes a format that this program reads, but does not serve.
 
-ROOKERY_OLDER_RELEASE names a folder with the programs of commit b5b12212, and
-ROOKERY_LAST_RELEASE one with those of 4b6ee93e.
+ROOKERY_OLDER_RELEASE names a folder with the programs of commit 4b6ee93e, and
+ROOKERY_LAST_RELEASE one with those of d6506c7f5.
 """
 
 import contextlib
@@ -55,8 +55,8 @@ class UpgradeFromOlder(unittest.TestCase):
             self.await_green(programs)
             self.assert_serves(*ALL)
 
-    def finish(self, programs: pathlib.Path, *options: object) -> int:
-        return self.cluster.order("upgrade", "finish", *options, programs=programs)["format"]
+    def finish(self, programs: pathlib.Path) -> int:
+        return self.cluster.order("upgrade", "finish", programs=programs)["format"]
 
     # What the operator and the users see
 
@@ -139,11 +139,16 @@ class UpgradeFromOlder(unittest.TestCase):
         self.assert_serves(0, 1)
         self.cluster.stop(0, 1)
         self.start(NEW, 0, 1)
-        self.await_status("clusterctl upgrade finish --without 3")
+        self.await_status("clusterctl upgrade begin --without 3")
+        refused = self.cluster.run("clusterctl", "upgrade", "finish", "--without", "3")
+        self.assertEqual(refused.returncode, 1, refused.stdout)
+        self.assertIn("clusterctl upgrade begin --without", refused.stderr)
         self.assert_waits(0)
-        for wanted in LAST_FORMAT, NEWEST_FORMAT:
-            self.assertEqual(self.finish(NEW, "--without", 3), wanted)
-            self.assert_serves(0, 1)
+        for step, wanted in ("begin", LAST_FORMAT), ("finish", NEWEST_FORMAT):
+            for _ in range(2):
+                answer = self.cluster.order("upgrade", step, "--without", 3)
+                self.assertEqual(answer["format"], wanted)
+                self.assert_serves(0, 1)
 
     # An operator takes neither way
 

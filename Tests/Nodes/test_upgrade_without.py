@@ -1,6 +1,6 @@
 """A cluster of the previous release has lost a node for good, and is upgraded without it.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 """
 
 import os
@@ -14,7 +14,7 @@ LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 LOST = 3
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
 class UpgradeWithout(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 4, shards=2))
@@ -73,6 +73,8 @@ class UpgradeWithout(unittest.TestCase):
         finished = cluster.order("upgrade", "finish", "--without", 4)
         self.assertEqual(finished["format"], nodes.NEWEST_FORMAT)
         self.assert_chats_work("in the newest format")
+        repeated = cluster.run("clusterctl", "upgrade", "finish", "--without", "4")
+        self.assertIn("There was nothing to do.", repeated.stdout)
         self.assert_old_program_stays_out("n4 rejected connection")
         cluster.order("node", "remove", 4, "--wait", 90)
         self.assertEqual(cluster.order("node", "list")[LOST]["state"], "gone")

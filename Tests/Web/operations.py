@@ -549,7 +549,7 @@ class Problems(OperatorCheck):
             if self.cluster.control("status")["redundant"]:
                 return self.sees_end(code)
 
-    @unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
+    @unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
     def test_an_upgrade_is_left_unfinished(self):
         cluster = self.create(3)
         for node in range(3):

@@ -6,8 +6,7 @@ public struct UpgradeStatus: AdminShape {
         public var node: NodeID
         /// The formats that the node supports. Nil for a node that is not registered as running.
         public var formats: ClosedRange<ClusterFormat>?
-        /// The version of the node's program. Nil if the node is not registered, or if the
-        /// answering node runs an earlier release, which does not report versions.
+        /// The version of the node's program. Nil if the node is not registered.
         public var version: String?
 
         public init(node: NodeID, formats: ClosedRange<ClusterFormat>?, version: String? = nil) {
@@ -64,10 +63,11 @@ public struct UpgradeStatus: AdminShape {
         nodes.compactMap { $0.formats?.upperBound }.reduce(format) { max($0, $1) }
     }
 
-    /// The format to which an upgrade leads. A cluster in a very old format first goes only to the
-    /// previous release's format (`ClusterFormat.oldestServed`), so that the previous release can
-    /// still open its data.
-    public var next: ClusterFormat { format < .oldestServed ? .oldestServed : newest }
+    /// The step that the cluster can take in its present format.
+    public var nextStep: UpgradeStep { format < .oldestServed ? .begin : .finish }
+
+    /// The format to which `nextStep` leads.
+    public var next: ClusterFormat { nextStep == .begin ? .oldestServed : newest }
 
     /// Why the cluster cannot upgrade to the format `next`, as a sentence; nil if it can.
     ///
@@ -87,8 +87,8 @@ public struct UpgradeStatus: AdminShape {
         guard !reasons.isEmpty else { return nil }
         let numbers = (missing + lost).sorted().map(\.digits).joined(separator: ",")
         let advice =
-            "; to go on without a node that is dead for good, use \"clusterctl upgrade finish"
-            + " --without \(numbers)\""
+            "; to go on without a node that is dead for good, use \"clusterctl upgrade"
+            + " \(nextStep.rawValue) --without \(numbers)\""
         return reasons.joined(separator: ", ")
             + (reasons.count == 1 && !missing.isEmpty ? advice : "")
     }
@@ -114,7 +114,17 @@ public struct UpgradeStatus: AdminShape {
     }
 }
 
-/// The body of `POST /admin/v1/upgrade`, which may be empty.
+/// The two ways to raise the cluster format, by their names in `clusterctl upgrade`. Each has a
+/// fixed goal, so a repeated order changes nothing.
+public enum UpgradeStep: String, Hashable, Sendable {
+    /// Leads from a format that this program does not serve to `ClusterFormat.oldestServed`. The
+    /// previous release can still open the data afterwards.
+    case begin
+    /// Leads from a served format to the newest one, and so ends the way back.
+    case finish
+}
+
+/// The body of an order to take an `UpgradeStep`. It may be empty.
 public struct UpgradeOrder: AdminShape, AdminInput {
     /// Nodes that the operator declares dead for good. The upgrade goes on without them.
     public let lost: [NodeID]

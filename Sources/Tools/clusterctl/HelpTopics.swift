@@ -108,6 +108,7 @@ enum HelpTopics {
                 ("version", [""]),
                 ("upgrade", [""]),
                 ("upgrade finish", [""]),
+                ("upgrade begin", ["--without 3"]),
                 ("settings", [""]),
                 ("set", ["chats.membersMaximum 500"]),
                 ("secrets rotate", ["--config cluster.json5"]),

@@ -16,7 +16,7 @@ import uuid
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROGRAMS = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release")
-NEWEST_FORMAT = 7
+NEWEST_FORMAT = 8
 PASSWORD = "correct horse"
 PORTS = ["client", "admin", "coordination", "peer"]
 NO_SPLITS_BY_SIZE = {"splitStateBytes": 0, "splitHistoryBytes": 0}

@@ -55,6 +55,10 @@ public enum AdminRoutes {
     public static let placement = Read<PlacementStatus>(.get, "/admin/v1/placement")
     /// The cluster format in use, and the formats that each node supports.
     public static let upgrade = Read<UpgradeStatus>(.get, "/admin/v1/upgrade")
+    /// Makes a cluster that waits in an old format write `ClusterFormat.oldestServed`. This is no
+    /// field of `finishUpgrade`, because a node of 0.9 would ignore the field and finish.
+    public static let beginUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
+        .post, "/admin/v1/upgrade/begin")
     /// Makes the cluster write the newest format that all nodes support.
     public static let finishUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
         .post, "/admin/v1/upgrade")

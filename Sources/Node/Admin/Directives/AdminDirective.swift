@@ -49,7 +49,7 @@ public enum AdminDirective: Sendable {
     case readTree(TreeSubject)
     case changeGroup(ReplicaGroupID, GroupChange)
     case changeSetting(SettingsStatus.Setting)
-    case finishUpgrade(UpgradeOrder)
+    case upgrade(UpgradeStep, UpgradeOrder)
     case backup(BackupRequest)
     /// Responds with this node's copy of an attachment part.
     case readFile(of: AttachmentPart)

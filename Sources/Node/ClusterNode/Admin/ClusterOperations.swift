@@ -15,7 +15,8 @@ extension AdminOperations {
         .operation(ListNodes.self), .operation(ListGroups.self), .operation(ListShards.self),
         .operation(ShowRing.self), .operation(ShowRingOwner.self), .operation(ShowPlacement.self),
         .operation(ShowUpgrade.self), .operation(ShowSettings.self), .operation(ChangeSetting.self),
-        .passing(AdminRoutes.finishUpgrade) { input, _ in [.finishUpgrade(input)] },
+        .passing(AdminRoutes.beginUpgrade) { input, _ in [.upgrade(.begin, input)] },
+        .passing(AdminRoutes.finishUpgrade) { input, _ in [.upgrade(.finish, input)] },
     ]
 }
 

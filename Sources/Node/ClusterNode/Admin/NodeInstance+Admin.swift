@@ -148,10 +148,10 @@ extension NodeInstance {
             case .changeGroup(let group, let change):
                 changeGroup(group, change, for: connection, at: moment)
             case .changeSetting(let setting): changeSetting(setting, for: connection, at: moment)
-            case .finishUpgrade(let order):
-                let finish = TableOrder.finishUpgrade(
-                    order, upgradeStatus, plan, tables, tree: replicas.tree, for: connection)
-                carryOutOrder(finish, at: moment)
+            case .upgrade(let step, let order):
+                let change: TableOrder = TableOrder.upgrade(
+                    step, order, upgradeStatus, plan, tables, tree: replicas.tree, for: connection)
+                carryOutOrder(change, at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .readFile(let part): backup.serve(part, from: history, for: connection)
             case .rebuild(let request):

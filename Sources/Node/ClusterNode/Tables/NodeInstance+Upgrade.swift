@@ -8,7 +8,7 @@ import NodeReplicas
 /// because the operator must be able to go back while nodes of an older release remain. So the node
 /// waits: it takes part in the coordination group and keeps writing the old format, but serves no
 /// clients and leads no other group. When all nodes are registered and support `oldestServed`, any
-/// waiting node writes that format into the tables, as `clusterctl upgrade finish` would.
+/// waiting node writes that format into the tables, as `clusterctl upgrade begin` would.
 ///
 /// For example, n1, n2 and n3 start on the disks of release 0.8, which wrote format 6. As soon as
 /// the last one has registered, the cluster writes format 7 and serves. Format 8 remains the
@@ -28,7 +28,7 @@ extension NodeInstance {
         // upgrade, which in turn waits for this node.
         guard rollback.waiting == nil else {
             return "\(problem). This node holds its log back and cannot register, so run"
-                + " \"clusterctl upgrade finish --without \(plan.node.digits)\""
+                + " \"clusterctl upgrade begin --without \(plan.node.digits)\""
         }
         guard !isFenced else {
             return "\(problem). Stop all nodes and start this program on each, or go back to the"

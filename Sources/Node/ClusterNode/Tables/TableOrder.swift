@@ -18,30 +18,50 @@ enum TableOrder: Sendable {
 
     // MARK: The format
 
-    /// Raises the format, unless a node is missing or cannot read the next one.
-    static func finishUpgrade(
-        _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan, _ tables: ClusterTables,
-        tree: CoordinationMachine?, for connection: ConnectionID
+    /// Raises the format to the goal of `step`, unless the cluster has it already, or a node is
+    /// missing or cannot read it.
+    static func upgrade(
+        _ step: UpgradeStep, _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan,
+        _ tables: ClusterTables, tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
-        // The format that the audit log names as the goal of this order.
-        let wanted = status.format < .oldestServed ? status.next : max(status.next, supported)
-        let caller = Caller(connection, .upgrade(wanted))
+        let goal: ClusterFormat = step == .begin ? .oldestServed : max(status.newest, supported)
+        let caller = Caller(connection, .upgrade(goal))
         // A node's registration says which formats it supports. Right after its start, this node
         // may see only registrations from before its program was upgraded, even its own.
         guard status.newest >= supported else {
             let message = "this node has not registered since its start: ask again"
             return .answer(caller.refusal(503, "not_ready", message))
         }
-        guard status.next > status.format else {
+        guard goal > status.format else {
             return .answer(ChangeReply(200, status.encoded(), to: connection, audit: nil))
+        }
+        guard step == status.nextStep else {
+            return .answer(refusalOfEarlyFinish(status, tables, to: caller))
         }
         if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
         return .write(
-            raising(status, tables, tree: tree), for: .format(status.next, for: connection),
+            raising(status, tables, tree: tree), for: .format(goal, for: connection),
             withoutSession: caller.notRegistered)
+    }
+
+    /// A cluster that still waits must not finish, because that would end the way back to the
+    /// previous release before this program has served a single client.
+    private static func refusalOfEarlyFinish(
+        _ status: UpgradeStatus, _ tables: ClusterTables, to caller: Caller
+    ) -> ChangeReply {
+        // The others may serve already. After `not_ready`, `clusterctl` asks one of them.
+        guard !status.isFenced, tables.areComplete else {
+            return caller.refusal(503, "not_ready", "this node's tables may be outdated: ask again")
+        }
+        let message: String =
+            "the cluster writes format \(status.format.digits), and must first reach format"
+            + " \(status.next.digits). It does so by itself when all its nodes run this program;"
+            + " to go on without nodes that are dead for good, use \"clusterctl upgrade begin"
+            + " --without NODES\""
+        return caller.refusal(409, "not_supported", message)
     }
 
     /// Writes the next format into `/rookery/format`. The cluster's id stays in it, because a node

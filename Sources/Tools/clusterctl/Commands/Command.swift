@@ -36,7 +36,7 @@ enum CommandTable {
         KeyCreateCommand.self, KeyListCommand.self, KeyRevokeCommand.self, ReportsCommand.self,
         ReportsCloseCommand.self, AuditCommand.self,
         SettingsCommand.self, SetCommand.self,
-        UpgradeCommand.self, UpgradeFinishCommand.self,
+        UpgradeCommand.self, UpgradeBeginCommand.self, UpgradeFinishCommand.self,
         ZnodeListCommand.self, ZnodeGetCommand.self, ZnodeStatCommand.self,
         ZnodeWatchCommand.self, SessionsCommand.self,
         BackupCommand.self, BackupListCommand.self, RestoreCommand.self, ErasuresExportCommand.self,

@@ -44,42 +44,83 @@ struct UpgradeCommand: Command {
     }
 }
 
-/// `clusterctl upgrade finish`
-struct UpgradeFinishCommand: Command {
-    static let description = CommandDescription(
-        path: ["upgrade", "finish"],
-        summary: "Makes the cluster write the newest format that all nodes support.",
-        options: [
-            .init(
-                "--without", "NODES",
-                help: "go on without these nodes, which are dead for good: 3,5")
-        ],
+/// `clusterctl upgrade begin`
+struct UpgradeBeginCommand: Command {
+    static let description: CommandDescription = CommandDescription(
+        path: ["upgrade", "begin"],
+        summary: "Lets a cluster with old data serve without its dead nodes.",
+        options: [UpgradeOrder.option],
         details: """
-            Do this when all nodes run the new program and it works well: older programs cannot open
-            the data afterwards. Rejected while a node of the cluster is not registered or
-            does not support the format; the answer names it. Does nothing if the newest format is in
-            force. A node that was left out stays in the cluster until "clusterctl node remove", and
-            can return only with the new program. Data from before the previous release first reaches
-            that release's format, and a second call goes on. JSON: as for "clusterctl upgrade".
+            A cluster whose data is from before the previous release serves no clients until it has
+            changed to that release's format. It does so by itself when all its nodes run this program.
+            If some are dead for good, name them here. The previous release can still open the data
+            afterwards. Does nothing in a cluster that serves, so it is safe to repeat.
+            JSON: as for "clusterctl upgrade".
             """)
 
     private let order: UpgradeOrder
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        let names = arguments.options["--without"]?.split(
-            separator: ",", omittingEmptySubsequences: false)
-        order = UpgradeOrder(
-            without: try (names ?? []).map { name throws(ControlFailure) in
-                try CommandArguments.id(String(name), "a node's number")
-            })
+        order = try UpgradeOrder(arguments)
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
+        try order.send(to: AdminRoutes.beginUpgrade, options, &console)
+    }
+}
+
+/// `clusterctl upgrade finish`
+struct UpgradeFinishCommand: Command {
+    static let description = CommandDescription(
+        path: ["upgrade", "finish"],
+        summary: "Makes the cluster write the newest format that all nodes support.",
+        options: [UpgradeOrder.option],
+        details: """
+            Do this when all nodes run the new program and it works well: older programs cannot open
+            the data afterwards. Rejected while a node of the cluster is not registered or
+            does not support the format; the answer names it. Also rejected while the cluster waits in
+            an old format: see "clusterctl help upgrade begin". Does nothing if the newest format is in
+            force, so it is safe to repeat. A node that was left out stays in the cluster until
+            "clusterctl node remove", and can return only with the new program.
+            JSON: as for "clusterctl upgrade".
+            """)
+
+    private let order: UpgradeOrder
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        order = try UpgradeOrder(arguments)
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        try order.send(to: AdminRoutes.finishUpgrade, options, &console)
+    }
+}
+
+extension UpgradeOrder {
+    fileprivate static let option: CommandDescription.Option = .init(
+        "--without", "NODES", help: "go on without these nodes, which are dead for good: 3,5")
+
+    fileprivate init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let names = arguments.options["--without"]?.split(
+            separator: ",", omittingEmptySubsequences: false)
+        let lost: [NodeID] = try (names ?? []).map { name throws(ControlFailure) in
+            try CommandArguments.id(String(name), "a node's number")
+        }
+        self.init(without: lost)
+    }
+
+    /// Gives the order, and prints the format that the cluster writes afterwards.
+    fileprivate func send(
+        to route: AdminRoute<UpgradeOrder, UpgradeStatus>, _ options: GlobalOptions,
+        _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let before = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
-        switch try endpoints.askLeader(AdminRoutes.finishUpgrade(order)) {
+        switch try endpoints.askLeader(route(self)) {
         case .success(let upgrade):
             let isNew = before.map { $0 < upgrade.format } ?? true
             console.write(

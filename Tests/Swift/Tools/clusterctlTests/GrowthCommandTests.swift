@@ -186,12 +186,15 @@ struct GrowthCommandTests {
         #expect(rows == ["n1    formats 1 to 4  0.6", "n2    not registered  -"])
     }
 
-    @Test("an upgrade names the nodes that it goes without")
-    func upgradesWithout() throws {
+    @Test(
+        "an upgrade names the nodes that it goes without",
+        arguments: [("begin", "/admin/v1/upgrade/begin"), ("finish", "/admin/v1/upgrade")])
+    func upgradesWithout(step: String, path: String) throws {
         let refusal = Scripts.rejection(409, "not_supported", "n3 is not dead, but registered")
-        let cluster = try TestCluster([["POST /admin/v1/upgrade": [refusal]]])
-        #expect(cluster.run("upgrade", "finish", "--without", "3,").status == .usage)
-        #expect(cluster.run("upgrade", "finish", "--without", "3,n5").status == .bad)
+        let cluster = try TestCluster([["POST \(path)": [refusal]]])
+        #expect(cluster.run("upgrade", step, "--without", "3,").status == .usage)
+        let (status, _, errors) = cluster.run("upgrade", step, "--without", "3,n5")
+        #expect(status == .bad && errors.contains("n3 is not dead"))
         #expect(cluster.responders[0]?.requests.last?.body == #"{"without":[3,5]}"#)
     }
 }

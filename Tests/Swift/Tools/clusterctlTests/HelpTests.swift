@@ -6,7 +6,7 @@ struct HelpTests {
         "", "status", "nodes", "groups", "group", "group list", "group transfer",
         "group add-learner", "group promote", "group demote", "group remove",
         "group recover", "group cancel", "upgrade finish", "shards", "chat", "backup", "backups",
-        "restore",
+        "restore", "upgrade begin",
         "user export", "user logins", "user identities", "user unlink", "user reset-totp",
         "user remove-password", "user revoke",
         "user", "user import", "token", "token void", "push", "push test", "mail", "mail test",

@@ -59,11 +59,39 @@ struct RecordedClusterTests {
             #expect((cluster.leader(of: group) != nil) == (group == GroupNumbers.coordination))
             #expect(cluster.rulesFormats(of: group).allSatisfy { $0 <= recording.newestFormat })
         }
-        try finishUpgrade(&cluster, without: [missing], at: 1)
+        try beginUpgrade(&cluster, without: [missing], at: 1)
         waitForUpgrade(&cluster, on: running)
         try cluster.expectServes(list.acknowledged, optional: list.uncommitted, at: 1)
         try cluster.start(missing)
         try expectUpgraded(&cluster, serving: list)
+    }
+
+    @Test("stay in their format when an order to upgrade is repeated", .needsOptimizer)
+    func repeatedOrders() throws {
+        let recording = try #require(Self.waiting.last)
+        var cluster: Cluster = try recording.stopped()
+        for node in 0..<2 { try cluster.start(node) }
+        cluster.pass(.seconds(30))
+        let order = UpgradeOrder(without: [NodeID(3)])
+        let (begin, finish) = (AdminRoutes.beginUpgrade(order), AdminRoutes.finishUpgrade(order))
+        for node in [0, 0, 1] {
+            let refusal = try cluster.ask(finish, at: node)
+            try #require(refusal.status == 409)
+            #expect(try AdminError.decode(refusal.body).message.contains("upgrade begin --without"))
+            cluster.pass(.seconds(1))
+            #expect(cluster.formats[node] == recording.newestFormat)
+        }
+        // The last order comes too late, and must not lead back.
+        let steps: [(AdminCall<UpgradeStatus>, ClusterFormat)] = [
+            (begin, .oldestServed), (finish, .newest), (begin, .newest),
+        ]
+        for (call, format) in steps {
+            for node in [0, 0, 1] {
+                let response = try cluster.ask(call, at: node)
+                #expect(try UpgradeStatus.decode(response.body).format == format)
+                waitForUpgrade(&cluster, to: format, on: [0, 1])
+            }
+        }
     }
 
     @Test(
@@ -75,7 +103,7 @@ struct RecordedClusterTests {
         // An empty n1 whose file names only itself founds a new cluster, unless a member calls it.
         // Members do that only in a cluster with an id, which format 3 lacks.
         if recording.isJoined, lost.contains(0) {
-            try finishUpgrade(&cluster, without: lost, at: survivor)
+            try beginUpgrade(&cluster, without: lost, at: survivor)
             cluster.pass(.seconds(2))
         }
         for node in lost {
@@ -97,7 +125,7 @@ struct RecordedClusterTests {
     func twoNodesGone(recording: RecordedCluster, survivor: Int) throws {
         var cluster: Cluster = try recoverCoordination(of: recording, from: survivor)
         if cluster.formats[survivor] != .oldestServed {
-            try finishUpgrade(&cluster, without: [0, 1, 2].filter { $0 != survivor }, at: survivor)
+            try beginUpgrade(&cluster, without: [0, 1, 2].filter { $0 != survivor }, at: survivor)
         }
         try recoverOtherGroups(&cluster, from: survivor, withoutReplicas: [])
         waitForUpgrade(&cluster, on: [survivor])
@@ -140,9 +168,9 @@ struct RecordedClusterTests {
         }
     }
 
-    private func finishUpgrade(_ cluster: inout Cluster, without lost: [Int], at node: Int) throws {
+    private func beginUpgrade(_ cluster: inout Cluster, without lost: [Int], at node: Int) throws {
         let order: UpgradeOrder = UpgradeOrder(without: lost.map { cluster.nodes[$0].plan.node })
-        let response: HTTPResponse = try cluster.ask(AdminRoutes.finishUpgrade(order), at: node)
+        let response: HTTPResponse = try cluster.ask(AdminRoutes.beginUpgrade(order), at: node)
         try #require(response.status == 200, "\(response.body.text ?? "")")
     }
 
@@ -171,7 +199,8 @@ struct RecordedClusterTests {
         try cluster.expectServes(list.acknowledged, optional: list.uncommitted, at: 2)
         try expectTakesMessages(&cluster, of: list, number: 3_000, at: 1)
         #expect(cluster.nodes.map(\.newestFileFormat).allSatisfy { $0 == .oldestServed })
-        try finishUpgrade(&cluster, without: [], at: 0)
+        try #require(
+            try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0).status == 200)
         waitForUpgrade(&cluster, to: .newest, on: [0, 1, 2])
         try expectTakesMessages(&cluster, of: list, number: 4_000, at: 0)
         let agrees: Bool = cluster.run { cluster in
@@ -209,7 +238,7 @@ struct RecordedClusterTests {
     private func expectLimitedAdminPort(_ cluster: inout Cluster, at node: Int, missing: Int) throws
     {
         let reasons: [String] = [
-            "n\(missing) is not registered", "clusterctl upgrade finish --without \(missing)",
+            "n\(missing) is not registered", "clusterctl upgrade begin --without \(missing)",
         ]
         let refused: [AdminRequest] = [
             AdminRoutes.chat(ChatID(1)).request, AdminRoutes.keys().request,
