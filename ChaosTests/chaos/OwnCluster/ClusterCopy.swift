@@ -93,12 +93,7 @@ public struct ClusterCopy: Sendable {
             guard outer.key == "nodes" || SettingTable.sections.contains(outer.key) else {
                 return [outer.key]
             }
-            return members(of: outer.value).map { inner in
-                let renamed: SettingKey? = SettingTable.keys(of: outer.key).first {
-                    $0.formerName == inner.key
-                }
-                return "\(outer.key).\(renamed?.name ?? inner.key)"
-            }
+            return members(of: outer.value).map { "\(outer.key).\($0.key)" }
         }.filter { seen.insert($0).inserted }
     }
 

@@ -160,9 +160,7 @@ struct ConfigurationReader {
         guard var section = root.object(name) else { return }
         var given: Set<String> = []
         for key in SettingTable.keys(of: name) {
-            if let value = section.integerIfAny(
-                key.name, alias: key.formerName, key.range, unit: key.unit)
-            {
+            if let value = section.integerIfAny(key.name, key.range, unit: key.unit) {
                 key.set(value, in: &settings)
                 given.insert(key.name)
             }
@@ -180,7 +178,6 @@ struct ConfigurationReader {
         if name == "coordination" { Self.readWords(&section, into: &settings.node.coordination) }
         // Some defaults depend on other keys that the file sets.
         SettingRelations.adapt(name, given: given, in: &settings)
-        for key in SettingTable.retiredKeys(of: name) { section.ignore(key) }
         section.finish()
         // Check relations between keys only if each key is valid by itself.
         if section.problems.isEmpty, let message = SettingRelations.problem(name, in: settings) {

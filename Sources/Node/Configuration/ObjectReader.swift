@@ -10,10 +10,8 @@ public struct ObjectReader {
     public let line: Int
     private let members: [LocatedMember]
     public private(set) var problems: [LocatedProblem] = []
-    /// The keys that were asked for. `finish` reports all others, except for `aliases`.
+    /// The keys that were asked for. `finish` reports all others.
     private var knownKeys: [String] = []
-    /// Former keys, which are accepted but never suggested.
-    private var aliases: [String] = []
 
     public struct LocatedProblem {
         public let line: Int
@@ -136,19 +134,10 @@ public struct ObjectReader {
         required(key).flatMap { integer(of: $0, range, unit: unit) }
     }
 
-    /// The value of `key`, or of its former name `alias`. Reports an error if both are present.
     public mutating func integerIfAny(
-        _ key: String, alias: String? = nil, _ range: ClosedRange<Int64>, unit: String
+        _ key: String, _ range: ClosedRange<Int64>, unit: String
     ) -> Int64? {
-        let member = member(key)
-        let other = alias.flatMap { aliasMember($0) }
-        if let member, let other {
-            report(
-                max(member.line, other.line),
-                "\(named(key)) replaces \(named(other.key)): remove the latter")
-            return nil
-        }
-        return (member ?? other).flatMap { integer(of: $0, range, unit: unit) }
+        member(key).flatMap { integer(of: $0, range, unit: unit) }
     }
 
     /// A whole number or a fraction.
@@ -164,14 +153,6 @@ public struct ObjectReader {
             return nil
         }
         return number
-    }
-
-    /// Accepts `key` with any value.
-    mutating func ignore(_ key: String) { aliases.append(key) }
-
-    private mutating func aliasMember(_ key: String) -> LocatedMember? {
-        aliases.append(key)
-        return members.first { $0.key == key }
     }
 
     private mutating func integer(
@@ -221,7 +202,7 @@ public struct ObjectReader {
 
     /// Reports the keys that were not read: the first ones by name, and the number of the others.
     public mutating func finish() {
-        let accepted = Set(knownKeys + aliases)
+        let accepted = Set(knownKeys)
         let unknown = members.filter { !accepted.contains($0.key) }
         for member in unknown.prefix(Self.unknownKeysNamedMaximum) {
             let hint = Self.hint(for: member.key, among: knownKeys)

@@ -20,8 +20,6 @@ public struct SettingKey: Sendable {
     /// The object that contains the key.
     public let section: String
     public let name: String
-    /// The name in earlier versions, which is accepted for good.
-    public let formerName: String?
     public let target: Target
     /// The valid values, in the key's unit.
     public let range: ClosedRange<Int64>
@@ -30,11 +28,10 @@ public struct SettingKey: Sendable {
 
     init(
         _ section: String, _ name: String, _ target: Target, _ range: ClosedRange<Int64>,
-        _ effect: String, formerName: String? = nil
+        _ effect: String
     ) {
         self.section = section
         self.name = name
-        self.formerName = formerName
         self.target = target
         self.range = range
         self.effect = effect

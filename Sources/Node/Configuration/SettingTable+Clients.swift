@@ -66,8 +66,7 @@ extension SettingTable {
         SettingKey(
             "gateway", "announcementTimeoutMilliseconds",
             .milliseconds(\.node.gateway.announcementTimeout), 10...600_000,
-            "How long a new session waits until all nodes know of it; then it begins anyway.",
-            formerName: "homePatienceMilliseconds"),
+            "How long a new session waits until all nodes know of it; then it begins anyway."),
         SettingKey(
             "gateway", "goawayPerSecondMaximum",
             .count(\.node.gateway.goawayPerSecondMaximum, of: "clients"), 0...1_000_000,
@@ -78,8 +77,7 @@ extension SettingTable {
             "gateway", "relocationDelayMilliseconds", .milliseconds(\.node.gateway.relocationDelay),
             0...86_400_000,
             "How long a client may stay on a node that is not its home node before it is"
-                + " relocated.",
-            formerName: "guestPatienceMilliseconds"),
+                + " relocated."),
         SettingKey(
             "gateway", "admissionsPerSecondMaximum",
             .count(\.node.gateway.admissionsPerSecondMaximum, of: "sockets"), 0...10_000_000,

@@ -27,15 +27,6 @@ public enum SettingTable {
         keys.filter { $0.value(in: old) != $0.value(in: new) }
     }
 
-    /// Keys of earlier versions that have no effect any more. They will always be accepted, so that
-    /// old configuration files stay valid.
-    static func retiredKeys(of section: String) -> [String] {
-        guard section == "gateway" else { return [] }
-        return [
-            "welcomeTimeoutMilliseconds", "attachRetryMilliseconds", "reattachmentsPerTurnMaximum",
-        ]
-    }
-
     // MARK: Raft and replication
 
     private static let consensus: [SettingKey] = [

@@ -19,7 +19,7 @@ struct ClusterCopyTests {
           hooks: [{ name: "app", url: "http://127.0.0.1:11/", events: ["message"] }],
           accounts: { openRegistration: false },
           chats: { textScalarsMaximum: 5, retentionSeconds: 86400 },
-          gateway: { messagesPerSecond: 1, homePatienceMilliseconds: 700,
+          gateway: { messagesPerSecond: 1, announcementTimeoutMilliseconds: 700,
             sessionsPerUserMaximum: 0 },
           history: { sealBytes: 4096, purgeDelaySeconds: 99 },
           raft: { heartbeatIntervalMilliseconds: 50 } }

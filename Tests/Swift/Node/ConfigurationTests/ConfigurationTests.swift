@@ -365,32 +365,6 @@ private func problems(_ text: String) -> [String] {
     }
 
     @Test(
-        "the former name of a key stays valid",
-        arguments: [
-            ("homePatienceMilliseconds", "announcementTimeoutMilliseconds"),
-            ("guestPatienceMilliseconds", "relocationDelayMilliseconds"),
-        ])
-    func formerName(former: String, name: String) throws {
-        let key = try #require(SettingTable.keys(of: "gateway").first { $0.name == name })
-        #expect(key.formerName == former)
-        for written in [former, name] {
-            let settings = try read(opening + "  gateway: { \(written): 70 },\n}").settings
-            #expect(key.value(in: settings) == 70)
-        }
-        #expect(
-            problems(opening + "  gateway: { \(former): 1.5 },\n}") == [
-                "config.json5:5: \"\(former)\" in \"gateway\" must be a whole number of"
-                    + " \(key.range.lowerBound) to \(key.range.upperBound) ms, not 1.5"
-            ])
-    }
-
-    @Test("keys of earlier versions that have no effect any more are accepted")
-    func retired() {
-        let text = "  gateway: { attachRetryMilliseconds: 500, reattachmentsPerTurnMaximum: 9 },\n}"
-        #expect(problems(opening + text) == [])
-    }
-
-    @Test(
         "the default of a related key follows a key that is given alone",
         arguments: [
             ("progressIntervalMilliseconds: 200", 200, 600),
@@ -402,22 +376,6 @@ private func problems(_ text: String) -> [String] {
         let delivery = try read(opening + "  delivery: { \(key) },\n}").settings.node.delivery
         #expect(delivery.progressInterval == .milliseconds(progress))
         #expect(delivery.silenceMaximum == .milliseconds(silence))
-    }
-
-    @Test("a key together with its former name is an error that names both")
-    func bothNames() {
-        let text = """
-              gateway: {
-                relocationDelayMilliseconds: 70,
-                guestPatienceMilliseconds: 70,
-              },
-            }
-            """
-        #expect(
-            problems(opening + text) == [
-                "config.json5:7: \"relocationDelayMilliseconds\" in \"gateway\" replaces"
-                    + " \"guestPatienceMilliseconds\" in \"gateway\": remove the latter"
-            ])
     }
 
     @Test("a missing file is an error")
