@@ -64,11 +64,10 @@ class Clusters(Checkout):
         self.assertIn('no command "start"', self.say("scripts/cluster start", 2))
         self.assertIn("which node?", self.say("scripts/cluster stop-node three-nodes", 2))
 
-    def test_words_after_the_configuration_are_ignored_with_a_warning(self):
+    def test_words_after_the_configuration_are_refused(self):
         for words in ["down", "stop-node 1"]:
-            said = self.say(f"scripts/cluster {words} three-nodes --built more")
-            self.assertIn('ignores "--built more"', said)
-            self.assertIn("n1 is not running", said)
+            said = self.say(f"scripts/cluster {words} three-nodes --built more", 2)
+            self.assertIn('does not take "--built more"', said)
 
     def test_a_file_is_found_with_and_without_its_ending(self):
         self.configure("cluster-configs/mine", "mine", [1])
