@@ -107,9 +107,7 @@ extension AuditedChange: Loggable {
                 ("audit.requested_token", "issue token for \(LogLine.foreign(name))", [])
             case .tokenOfUser(let user):
                 ("audit.requested_token", "issue token for \(user)", [.user(user)])
-            // In earlier releases an export issued a token. It keeps that event, so that existing
-            // alerts still see each export.
-            case .export(let user): ("audit.requested_token", "export \(user)", [.user(user)])
+            case .export(let user): ("audit.requested_export", "export \(user)", [.user(user)])
             case .voidTokens: ("audit.requested_token_voiding", "void all tokens", [])
             case .pushTest(let user):
                 ("audit.requested_push_test", "send a test notification to \(user)", [.user(user)])

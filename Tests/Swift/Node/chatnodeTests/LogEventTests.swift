@@ -142,6 +142,7 @@ struct LogEventTests {
             .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
             .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
             .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
+            .audit(AuditedChange(.export(UserID(17)), .done)),
             .audit(AuditedChange(.split(group), .begun)),
             .audit(AuditedChange(.cancel(group), .done)),
             .audit(AuditedChange(.newNode(at: "10.0.0.4:7081"), .done)),
@@ -292,6 +293,7 @@ struct LogEventTests {
         audit.requested_bucket_change info actor action result
         audit.requested_cancellation info actor group result
         audit.requested_deletion info actor result
+        audit.requested_export info actor user result
         audit.requested_group_change info actor group peer action result
         audit.requested_key_change info actor account action result
         audit.requested_mail_test info actor result
