@@ -44,9 +44,6 @@ public struct GroupStatus: AdminShape {
     /// Whether Raft's configuration is joint: the voters are changing, and a majority of the old
     /// ones and of the new ones must agree.
     public var isJoint = false
-    /// Whether the leader has a lease, with which it answers reads without asking a majority. Only
-    /// leaders of release 0.7 or earlier can have one.
-    public var holdsLease = false
     /// The node that should lead.
     public var preferred: NodeID?
     /// The initial voters that have not been reachable yet, ascending. A new group starts only
@@ -91,7 +88,6 @@ public struct GroupStatus: AdminShape {
         if let replica { json.value(replica.digits) } else { json.null() }
         json.member("members", members)
         json.member("joint", isJoint)
-        json.member("lease", holdsLease)
         json.member("preferred", numbered: preferred)
         json.member("waits_for", ids: waitsFor)
         json.member(partitions: partitions)
@@ -117,7 +113,6 @@ public struct GroupStatus: AdminShape {
         replica = try fields.namedIfAny("replica")
         members = try fields.listIfAny("members")
         isJoint = try fields.flagIfAny("joint")
-        holdsLease = try fields.flagIfAny("lease")
         preferred = try fields.numberedIfAny("preferred")
         waitsFor = try fields.idsIfAny("waits_for")
         partitions = try fields.partitionsIfAny()

@@ -16,8 +16,6 @@ public struct GroupSummary: Hashable {
     public var members: [GroupMember]
     /// Whether the voters are changing, so that Raft's configuration has an old and a new set.
     public var isJoint: Bool
-    /// Whether the leader answers reads without asking a majority, as only old releases do.
-    public var holdsLease: Bool
     /// The node that should lead.
     public var preferred: NodeID?
     /// The initial voters that have not been reachable yet. A new group starts only after all its
@@ -59,7 +57,6 @@ public struct GroupSummary: Hashable {
         last = .zero
         members = []
         isJoint = false
-        holdsLease = false
         preferred = nil
         waitsFor = []
         replicas = []
@@ -75,7 +72,6 @@ public struct GroupSummary: Hashable {
         last = replica.last
         members = replica.members
         isJoint = replica.isJoint
-        holdsLease = replica.holdsLease
         preferred = replica.preferred
         waitsFor = leader == nil ? Set(replicas.flatMap(\.waitsFor)).sorted() : []
         self.replicas = replicas

@@ -24,7 +24,6 @@ extension GroupSummary {
         for member in members { member.write(into: &json) }
         json.endArray()
         json.member("joint", isJoint)
-        json.member("lease", holdsLease)
         json.key("preferred")
         if let preferred { json.value(UInt64(preferred.rawValue)) } else { json.null() }
         json.key("waits_for")

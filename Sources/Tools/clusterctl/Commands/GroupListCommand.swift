@@ -66,11 +66,9 @@ struct GroupListCommand: Command {
         var table = Table(columns: columns)
         for group in groups {
             for member in group.members {
-                // Only a leader of release 0.7 or earlier reports a lease for reads.
                 let leads =
                     group.leader == member.node
-                    ? (group.holdsLease ? "with lease" : "yes")
-                    : group.preferred == member.node ? "preferred" : Table.nothing
+                    ? "yes" : group.preferred == member.node ? "preferred" : Table.nothing
                 table.append([
                     "\(group.group)", group.kind.rawValue, "\(member.node)",
                     member.standing.rawValue, leads, member.match?.digits ?? Table.nothing,

@@ -134,7 +134,7 @@ private func user() -> UserStatus {
                 "first":1,"last":41,"role":"follower","node":2,"replica":"18446744073709551615",\
                 "members":[{"node":2,"replica":"18446744073709551615","standing":"voter",\
                 "match":null},{"node":5,"replica":"9","standing":"learner","match":39}],\
-                "joint":true,"lease":false,"preferred":2,"waits_for":[3]}
+                "joint":true,"preferred":2,"waits_for":[3]}
                 """)
     }
 

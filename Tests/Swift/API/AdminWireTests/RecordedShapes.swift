@@ -1,5 +1,5 @@
-/// What commit f2280241 writes and reads for `ShapeSamples`. Scripts and nodes of neighbouring
-/// versions rely on it, so a new field must not be needed, and no other one may change.
+/// What is written and read for `ShapeSamples`. Scripts and the previous release rely on it, so a
+/// new field must not be needed, and a field may go only if that release does not need it.
 let recordedShapes = #"""
     StorageStatus, storage: an object
       writes {"node":1,"free_bytes":2,"total_bytes":3,"cache_hits":4,"cache_misses":5,"sealed_bytes":6,"merged_bytes":7,"fetched_bytes":8,"scrubbed_bytes":9,"scrub_bytes":10,"scrubs_completed":11,"damaged_count":12,"repaired_count":13,"peer_reads":14,"groups":[{"group":1,"seals":2,"unwritten_seals":3,"missing_seals":4,"runs":5,"run_bytes":6,"open_bytes":7,"row_bytes":8,"chats":9,"merge_debt_bytes":10,"unpurged_runs":11,"shared_runs":0,"attachments":12,"attachment_bytes":13,"missing_parts":14}],"events":[{"time":1700000000000,"file":"file","text":"text"}]}
@@ -27,10 +27,10 @@ let recordedShapes = #"""
       then writes {"node":3,"arcs":4096,"share":0.25,"weight":null,"host":"host","zone":"zone","url":"url","registered":null,"draining":false}
       checks node: an integer of its range; arcs: an integer of its range; weight: an integer of its range; host: a string; zone: a string; url: a string; registered: true or false; draining: true or false
     GroupStatus, group: an object
-      writes {"group":1,"kind":"messages","leader":3,"term":4,"commit":5,"applied":6,"first":7,"last":8,"last_term":9,"role":"follower","node":2,"replica":"11","members":[{"node":1,"replica":"2","standing":"learner","match":3,"in_step":false}],"joint":true,"lease":false,"preferred":12,"waits_for":[13],"digest":"000000000000000a"}
+      writes {"group":1,"kind":"messages","leader":3,"term":4,"commit":5,"applied":6,"first":7,"last":8,"last_term":9,"role":"follower","node":2,"replica":"11","members":[{"node":1,"replica":"2","standing":"learner","match":3,"in_step":false}],"joint":true,"preferred":12,"waits_for":[13],"digest":"000000000000000a"}
       needs group kind term commit applied first last role node
-      then writes {"group":1,"kind":"messages","leader":null,"term":4,"commit":5,"applied":6,"first":7,"last":8,"role":"follower","node":2,"replica":null,"members":[],"joint":false,"lease":false,"preferred":null,"waits_for":[]}
-      checks group: an integer of its range; kind: a string; leader: an integer of its range; term: an integer of its range; commit: an integer of its range; applied: an integer of its range; first: an integer of its range; last: an integer of its range; last_term: an integer of its range; role: a string; node: an integer of its range; replica: a string; members: a list; joint: true or false; lease: true or false; preferred: an integer of its range; waits_for: a list of numbers; digest: a string
+      then writes {"group":1,"kind":"messages","leader":null,"term":4,"commit":5,"applied":6,"first":7,"last":8,"role":"follower","node":2,"replica":null,"members":[],"joint":false,"preferred":null,"waits_for":[]}
+      checks group: an integer of its range; kind: a string; leader: an integer of its range; term: an integer of its range; commit: an integer of its range; applied: an integer of its range; first: an integer of its range; last: an integer of its range; last_term: an integer of its range; role: a string; node: an integer of its range; replica: a string; members: a list; joint: true or false; preferred: an integer of its range; waits_for: a list of numbers; digest: a string
     GroupMember, member: an object
       writes {"node":1,"replica":"2","standing":"learner","match":3,"in_step":false}
       needs node replica standing

@@ -208,12 +208,12 @@ struct GroupCommandTests {
         #expect(status == .good)
         #expect(
             output == """
-                GROUP  KIND        NODE  ROLE      LEADS       MATCH INDEX  LAG  REPLICA ID
-                g1     membership  -     -         -                     -    -  -
-                g100   messages    n1    voter     with lease            -    -  y71
-                g100   messages    n2    outgoing  -                     9    0  y72
-                g100   messages    n3    incoming  -                     4    5  y73
-                g100   messages    n4    learner   -                     1    8  y9
+                GROUP  KIND        NODE  ROLE      LEADS  MATCH INDEX  LAG  REPLICA ID
+                g1     membership  -     -         -                -    -  -
+                g100   messages    n1    voter     yes              -    -  y71
+                g100   messages    n2    outgoing  -                9    0  y72
+                g100   messages    n3    incoming  -                4    5  y73
+                g100   messages    n4    learner   -                1    8  y9
 
                 g100 is joint: old and new voters must both agree
 

@@ -42,7 +42,6 @@ enum Scripts {
                 node: NodeID($0), replica: ReplicaID(UInt64($0) + 70), standing: .voter,
                 match: leader == node ? LogIndex(applied) : nil)
         }
-        status.holdsLease = leader == node
         status.preferred = NodeID(1)
         return status
     }

@@ -147,7 +147,7 @@ struct LeadershipTests {
         #expect(error.leader == NodeID(1))
     }
 
-    @Test("shows its voters to operators, and no lease")
+    @Test("shows its voters to operators")
     func showsVoters() throws {
         var cluster = try Cluster()
         let isLed = cluster.waitForLeaders()
@@ -157,7 +157,6 @@ struct LeadershipTests {
         for group in status.groups {
             #expect(group.members.map(\.standing) == [.voter, .voter, .voter])
             #expect(group.preferred != nil)
-            #expect(!group.holdsLease)
             #expect(group.members.contains { $0.replica == group.replica })
             let followers = group.role == .leader ? 2 : 0
             #expect(group.members.count { $0.match != nil } == followers)
