@@ -12,8 +12,7 @@ public struct AccountChange: AdminShape {
         case revoke
         /// Delete the account, its name, its texts and its attachments.
         case erase
-        /// End one log-in. This is not a field of `revoke`, because a node of an older release
-        /// would ignore the field and end all log-ins.
+        /// End one log-in.
         case revokeLogIn = "revoke-login"
         /// Turn the second factor off.
         case resetFactor = "reset-totp"

@@ -20,7 +20,7 @@ public struct BackupRequest: AdminShape {
         /// Lists the history files that a captured state needs.
         case runs(ReplicaGroupID)
         /// Lists all history files that the node's replica of the group reads now, including
-        /// damaged ones and those of ancestors. Early releases treat this step as `runs`.
+        /// damaged ones and those of ancestors.
         case allRuns(ReplicaGroupID)
         /// Reads a piece of a history file or of an attachment part, by the name of its file.
         case run(String, offset: Int)

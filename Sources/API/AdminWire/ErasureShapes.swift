@@ -107,8 +107,7 @@ public struct ErasurePage: AdminShape {
 
     public func writeMembers(into json: inout JSONWriter) {
         json.member("erasures", erasures.filter { !$0.isChat })
-        // Deleted chats have a list of their own, because programs of older releases refuse a kind
-        // of erasure that they do not know.
+        // Deleted chats have a list of their own, because `clusterctl` of 0.9 reads them there.
         if erasures.contains(where: \.isChat) { json.member("chats", erasures.filter(\.isChat)) }
         json.member("next", ifAny: next.map { Int64($0) })
         if !groups.isEmpty { json.member("groups", ids: groups) }

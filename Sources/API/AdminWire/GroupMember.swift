@@ -22,7 +22,7 @@ public struct GroupMember: AdminShape {
     /// reports it, for the other replicas.
     public var match: LogIndex?
     /// Whether the replica is in step: it answers its leader and has the whole log, except for
-    /// entries in transit. Only the leader reports this; nil from nodes of an earlier version.
+    /// entries in transit. Only the leader reports this.
     public var isInStep: Bool?
 
     public init(

@@ -27,7 +27,7 @@ public struct GroupStatus: AdminShape {
     /// The first log index still in the log; earlier entries are in a snapshot.
     public var first: LogIndex
     public var last: LogIndex
-    /// The term of the entry at `last`; nil from nodes of an earlier version.
+    /// The term of the entry at `last`.
     public var lastTerm: Term?
     /// The role of this replica.
     public var role: Role
@@ -36,7 +36,7 @@ public struct GroupStatus: AdminShape {
     /// Digest of the whole state at `applied`, equal on all replicas at the same index; nil unless
     /// requested.
     public var digest: UInt64?
-    /// The id of this replica; nil from nodes of an earlier version.
+    /// The id of this replica.
     public var replica: ReplicaID?
     /// The voters and learners, ascending by node; empty until the group is bootstrapped. In a
     /// large cluster, a learner of the coordination group leaves out the other learners.
@@ -49,9 +49,9 @@ public struct GroupStatus: AdminShape {
     /// The initial voters that have not been reachable yet, ascending. A new group starts only
     /// after all its initial voters have answered once.
     public var waitsFor: [NodeID] = []
-    /// Nil for the coordination group, and from nodes of an earlier version.
+    /// Nil for the coordination group.
     public var partitions: PartitionRange?
-    /// The number of accounts in a membership group; nil from nodes of an earlier version.
+    /// The number of accounts in a membership group; nil for other groups.
     public var accounts: UInt64?
     /// Whether the group was split, so that its successors serve its partitions. The replica is
     /// kept until the successors' voters have caught up.

@@ -30,8 +30,7 @@ public struct NodeStatus: AdminShape {
     public var url: String
     public var state: State
     /// Whether the node has served clients since its start, but is fenced now. Its `state` is then
-    /// `starting`, because programs of older releases could not decode a new state. False from
-    /// nodes of an earlier version.
+    /// `starting`, because nodes and `clusterctl` of 0.9 could not decode a new state.
     public var isFencedAgain = false
     public var incarnation: Incarnation
     public var uptimeSeconds: Double
@@ -46,7 +45,7 @@ public struct NodeStatus: AdminShape {
     /// Messages from peers that matched no replica on this node, by reason. Counts of 0 are left
     /// out.
     public var dropped: [DroppedCount] = []
-    /// Nil from nodes of an earlier version.
+    /// Nil for a node that is down.
     public var disk: Disk?
     public var diskFreeBytes: UInt64 = 0
     /// What operators should know although the node works, as sentences. Left out if there is

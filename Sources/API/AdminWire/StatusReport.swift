@@ -6,7 +6,7 @@ public struct StatusReport: AdminShape {
     public var cluster: String
     public var node: NodeStatus
     public var groups: [GroupStatus]
-    /// The node's measurements, and what it sees going wrong. Nil from nodes of an earlier version.
+    /// The node's measurements, and what it sees going wrong.
     public var health: NodeHealth?
     /// The sizes of the replicas on the node's disk. Nil in old cluster formats, which have no node
     /// list.

@@ -12,7 +12,7 @@ public struct UserStatus: AdminShape {
     public var home: NodeID
     /// Whether log-ins are refused.
     public var isDisabled = false
-    /// How the user logs in and can recover the account. Nil from a node of an earlier release.
+    /// How the user logs in and can recover the account.
     public var access: AccessSummary?
     /// The app's id for the user.
     public var external: String?

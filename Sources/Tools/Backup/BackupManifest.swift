@@ -90,8 +90,8 @@ public struct BackupManifest: Hashable, Sendable {
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
     /// Each version adds something: 2 attachment parts, 3 timelines, 4 the successors of splits, 5
     /// lost files, and 6 the names of purged history files, which contain a random stamp. A
-    /// manifest is written in the oldest version from 2 on that can express it, so that older
-    /// programs can read it if possible.
+    /// manifest is written in the oldest version from 2 on that can express it, so that the
+    /// previous release can restore it after a later one has added a version.
     private static let newestVersion: UInt8 = 6
 
     public let cluster: String

@@ -105,9 +105,7 @@ struct AdminAddresses {
             failed = responses.failed
         }
         if let (node, refusal) = failed.first(where: { !$0.failure.isUnreachable }) {
-            throw refusal.isUnknownPath
-                ? .bad("\(node.adminAddress) runs a version without a roster: use --config alone")
-                : refusal.asControlFailure("\(node.adminAddress): ")
+            throw refusal.asControlFailure("\(node.adminAddress): ")
         }
         let reasons = failed.map { "\($0.node.adminAddress): \($0.failure)" } + unresolved
         throw .unreachable("no node answers:\n" + reasons.joined(separator: "\n"))

@@ -30,10 +30,10 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         }
     }
 
-    /// Whether the node does not know the request. Releases differ in how they word that error.
+    /// Whether the node does not know the request, as one of 0.9 may during the upgrade.
     var isUnknownPath: Bool {
         guard case .refused(status: 404, let error) = self else { return false }
-        return ["unknown path", "no such path"].contains(error.message)
+        return error.message == "unknown path"
     }
 
     /// Whether the request has certainly had no effect, and another node may be able to carry it

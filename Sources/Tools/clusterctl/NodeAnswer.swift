@@ -8,8 +8,7 @@ struct NodeAnswer {
     let node: NodeConfiguration
     let outcome: Result<HTTPResponse, AdminCallFailure>
 
-    /// The node id and cluster id in the response's headers. Nil without a response, and from nodes
-    /// of an earlier release.
+    /// The node id and cluster id in the response's headers. Nil if there are none.
     var answerer: Answerer? {
         guard case .success(let response) = outcome else { return nil }
         return Answerer(

@@ -7,11 +7,9 @@ public struct Overview: AdminShape {
     /// The reports of all nodes.
     public var survey: ClusterSurvey
     public var ring: RingStatus
-    /// The node list and the replica groups, with what their moves and splits wait for. Nil from
-    /// nodes of an earlier version.
+    /// The node list and the replica groups, with what their moves and splits wait for.
     public var roster: RosterStatus?
-    /// The nodes, hosts and zones whose failure would leave some users without service. Nil from
-    /// nodes of an earlier version.
+    /// The nodes, hosts and zones whose failure would leave some users without service.
     public var mustNotFail: [NeededDomain]?
 
     public init(survey: ClusterSurvey, ring: RingStatus, roster: RosterStatus? = nil) {

@@ -33,8 +33,8 @@ public struct Readiness: AdminShape {
     }
 
     public var status: Status
-    /// Whether the node confirms whole replicas. Nodes of an earlier version ignore the query, so
-    /// `ready` alone does not say that.
+    /// Whether the node confirms whole replicas. `clusterctl` of 0.9 does not accept `ready`
+    /// without this.
     public var isWhole: Bool
 
     public init(_ status: Status, isWhole: Bool = false) {

@@ -8,7 +8,7 @@ public struct ClusterSurvey: AdminShape {
     public var reports: [StatusReport] = []
     /// Nodes that did not answer.
     public var silent: [NodeID] = []
-    /// Nodes that answered without a report that can be read, as those of the first release do.
+    /// Nodes that answered without a report that can be read.
     public var unreported: [NodeID] = []
 
     public init(time: WallTime, planned: [PlannedGroup]) {

@@ -3,8 +3,7 @@ public import Base
 /// What a node knows from watching itself over time.
 public struct NodeHealth: AdminShape {
     public var version = Release.version
-    /// The Git commit that the node's program was built from. Nil if the node does not know it, or
-    /// runs release 0.4.
+    /// The Git commit that the node's program was built from. Nil if the node does not know it.
     public var commit: String?
     /// What the node sees going wrong at present.
     public var symptoms: [Symptom] = []
@@ -18,17 +17,14 @@ public struct NodeHealth: AdminShape {
     /// Groups whose replica on this node lacks history files or attachment parts, which it is
     /// fetching or cannot get.
     public var groupsLackingHistory: [ReplicaGroupID] = []
-    /// Fingerprints of the node's secrets, which show whether all nodes have the same. Empty from
-    /// nodes of release 0.4.
+    /// Fingerprints of the node's secrets, which show whether all nodes have the same.
     public var secrets: [SecretPrints] = []
     /// The replica groups that should be serving, as the node's tables say. Empty if the tables
     /// have no node list.
     public var planned: [PlannedGroup] = []
-    /// The hooks in the node's configuration file: the operator's URLs that get events. Empty from
-    /// earlier releases.
+    /// The hooks in the node's configuration file: the operator's URLs that get events.
     public var hooks: [HookStatus] = []
-    /// The disk space of the node's log, snapshots, history files and attachments. Nil from earlier
-    /// releases.
+    /// The disk space of the node's log, snapshots, history files and attachments.
     public var filesBytes: UInt64?
     /// The state of the S3 bucket for each message group that uses it and has a replica here. A
     /// group that another node leads is left to that node's report.

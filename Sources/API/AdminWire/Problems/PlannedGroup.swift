@@ -9,10 +9,10 @@ public struct PlannedGroup: AdminShape {
     /// How many voters the group should have.
     public var votersCount: UInt16
     /// The voters that its leader has last written to the tables. Empty for a group that has never
-    /// had a leader, and from nodes of an earlier version.
+    /// had a leader.
     public var lastVoters: [NodeID] = []
     /// Other nodes that may be voters, because a leader can complete a change of voters and fail
-    /// before it writes the new ones to the tables. Empty from earlier releases.
+    /// before it writes the new ones to the tables.
     public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {

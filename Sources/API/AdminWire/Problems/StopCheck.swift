@@ -63,7 +63,7 @@ public struct StopCheck {
         guard let leader = group.leader else { return "\(group.group) has no leader" }
         // While the configuration is joint, the old and the new voters each need a majority.
         for voters in group.electorates {
-            let inStep = voters.filter { $0.node == leader || Self.isInStep($0, in: group) }
+            let inStep = voters.filter { $0.node == leader || $0.isInStep == true }
                 .map(\.node).filter { !lost.contains($0) && !survey.silent.contains($0) }
             let able = inStep.filter { trouble(of: $0) == nil }
             guard able.count <= voters.count / 2 else { continue }
@@ -74,12 +74,6 @@ public struct StopCheck {
         let whole = group.voters.filter { hasAllHistory($0, of: group.group) }
         guard !whole.isEmpty, whole.allSatisfy(lost.contains) else { return nil }
         return "only \(Diagnosis.names(whole)) has all history of \(group.group)"
-    }
-
-    /// Leaders of an earlier version do not report `isInStep`, but only how far a voter's log
-    /// matches their own.
-    private static func isInStep(_ voter: GroupMember, in group: GroupSummary) -> Bool {
-        voter.isInStep ?? voter.match.map { $0 >= group.commit } ?? false
     }
 
     /// Why a voter must not be counted, or nil. A voter that answers heartbeats counts as in step,

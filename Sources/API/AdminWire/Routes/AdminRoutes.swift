@@ -183,8 +183,8 @@ public enum AdminRoutes {
     public static let userEntries = AdminRoute<EntriesQuery, EntriesPage>(
         .post, "/admin/v1/exports/entries")
 
-    /// Looks up a user. A name is sent as a query parameter, because a node of an older release
-    /// could take a name of digits in the path for an id.
+    /// Looks up a user. A name is sent as a query parameter, so that a name of digits is never
+    /// taken for an id.
     public static func user(_ user: UserReference) -> AdminCall<UserStatus> {
         switch user {
         case .id: userInPath(user)

@@ -15,7 +15,7 @@ public struct Answerer: Hashable, Sendable {
         (self.node, self.clusterID) = (node, clusterID)
     }
 
-    /// Reads the values of the two headers. Nil for nodes of an earlier version, which send none.
+    /// Reads the values of the two headers. Nil if one is missing or invalid.
     public init?(node: String?, clusterID: String?) {
         guard let node = node.flatMap({ NodeID(digits: $0) }),
             let clusterID = clusterID.flatMap({ ClusterID($0) })

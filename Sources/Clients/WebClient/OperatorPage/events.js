@@ -6,10 +6,6 @@ import { clock, plural } from "./formats.js";
 
 const EVENTS_LIMIT = 100;
 
-/** @param {LogEvent} line */
-const isRoutine = ({ event = "", level }) =>
-  level === "info" && /^(raft|replication)\./.test(event);
-
 /**
  * @param {import("./cells.js").Read} read
  * @param {string} level
@@ -19,8 +15,7 @@ export async function readEvents(read, level) {
   async function readPart(ofRaft) {
     /** @type {{events: LogEvent[]}} */
     const { events } = await read(`events?level=${level}&limit=${EVENTS_LIMIT}&raft=${ofRaft}`);
-    // Nodes of an earlier version ignore the parameter.
-    return events.filter((event) => isRoutine(event) === ofRaft);
+    return events;
   }
   const [others, raft] =
     await Promise.all([readPart(false), level === "info" ? readPart(true) : []]);

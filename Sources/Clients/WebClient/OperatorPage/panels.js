@@ -13,7 +13,7 @@ export function nodesOf({ reports, silent, unreported }) {
       state: node.fenced_again ? "fenced" : node.state,
     })),
     ...silent.map((id) => ({ id, state: "no answer", tone: "critical", isSilent: true })),
-    ...unreported.map((id) => ({ id, state: "older version", tone: "notice" })),
+    ...unreported.map((id) => ({ id, state: "no report", tone: "notice" })),
   ].sort((left, right) => left.id - right.id);
 }
 
@@ -66,12 +66,12 @@ export function fineCard(survey, nodes, together) {
   const limit = together.length > 1
     ? "All nodes share one machine, so it stops if that machine fails."
     : "It has only one node, and stops if that fails.";
-  const tooOld = survey.unreported.length && `Too old to report: ${nodeNames(survey.unreported)}.`;
+  const unreported = survey.unreported.length && `No report: ${nodeNames(survey.unreported)}.`;
   return problemCard({
     severity: "fine", what: together.length ? "The cluster is healthy" : "No problems",
     means: `${ready} of ${plural(nodes.length, "node")} ready, `
       + `${led} of ${plural(survey.planned.length, "replica group")} with a leader.`,
-    todo: together.length ? limit : tooOld,
+    todo: together.length ? limit : unreported,
   });
 }
 

@@ -30,12 +30,11 @@ public struct Gathering: Sendable {
     }
 
     /// Questions for a node itself travel as requests to this replica group, which does not exist.
-    /// A node of an earlier version then answers that it does not lead this group, whereas a new
-    /// kind of message would make it close the connection.
+    /// So they need no kind of message of their own.
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
     /// The path that asks for a status report, up to the value of its parameter, which is the
-    /// asking node's `tablesIndex`. Nodes of an earlier version ignore the parameter.
+    /// asking node's `tablesIndex`.
     private static let briefQuestionPrefix: String =
         AdminRoutes.status().request.target + "?applied="
 

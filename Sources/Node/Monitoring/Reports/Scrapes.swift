@@ -77,7 +77,6 @@ public struct Scrapes: Sendable {
     ) -> [Directive] {
         guard awaits(request) else { return [] }
         var directives: [Directive] = []
-        // A voter of an earlier version answers `notLeader`.
         if case .done(let encoded) = result {
             do throws(AdminFailure) {
                 return answerAll(with: try MetricSample.decodeList(encoded), encoded)

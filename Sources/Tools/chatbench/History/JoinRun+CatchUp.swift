@@ -44,7 +44,7 @@ extension JoinRun {
         }
         let (span, latencies) = (SystemClock.instant() - start, sending.tally.latencies)
         try sending.drainAll()
-        let fetched = try own.storage(of: follower, meanwhile: own.idle)?.fetchedBytes ?? 0
+        let fetched = try own.storage(of: follower, meanwhile: own.idle).fetchedBytes
         let missed = try runBytes(on: leader, meanwhile: own.idle) - before
         report(missed: missed, fetched: Int(fetched), span: span, latencies: latencies)
         try checkPages(long: filling, short: sending)
@@ -63,7 +63,7 @@ extension JoinRun {
     private func runBytes(
         on node: NodeConfiguration, meanwhile work: OwnNodes.Work
     ) throws(BenchFailure) -> Int {
-        let groups = try own.storage(of: node, meanwhile: work)?.groups ?? []
+        let groups = try own.storage(of: node, meanwhile: work).groups
         return groups.reduce(0) { $0 + Int($1.runBytes) }
     }
 

@@ -121,7 +121,7 @@ struct JoinRun {
             while SystemClock.instant() < end { try work() }
         }
         let normal = run.tally.latencies
-        let stored = try own.storage(of: leader, meanwhile: work).map { [$0] } ?? []
+        let stored = [try own.storage(of: leader, meanwhile: work)]
         table.add(
             "1000 sends a second",
             table.percentiles(of: normal, named: "normal") + stored.mergeDebtRemark)
@@ -155,7 +155,7 @@ struct JoinRun {
                 $0.replica == replica.replica && $0.standing == .voter
             })
         else { return false }
-        let stored = try own.storage(of: follower, meanwhile: work)?.groups ?? []
+        let stored = try own.storage(of: follower, meanwhile: work).groups
         return stored.allSatisfy { $0.missingFlushes == 0 }
     }
 

@@ -180,14 +180,11 @@ final class OwnNodes {
         return try BenchCluster.decode(response, of: "status", StatusReport.decode)
     }
 
-    /// The node's storage report; nil from a node of an early release, which keeps its history in
-    /// memory.
     func storage(
         of node: NodeConfiguration, meanwhile work: Work
-    ) throws(BenchFailure) -> StorageStatus? {
+    ) throws(BenchFailure) -> StorageStatus {
         let response = try perform(
             try cluster.call(AdminRoutes.storage(), to: node), meanwhile: work)
-        guard response.status != 404 else { return nil }
         return try BenchCluster.decode(response, of: "storage", StorageStatus.decode)
     }
 
@@ -212,9 +209,7 @@ final class OwnNodes {
             meanwhile: idle
         ) { () throws(BenchFailure) in
             reports = []
-            for node in nodes {
-                if let report = try storage(of: node, meanwhile: idle) { reports.append(report) }
-            }
+            for node in nodes { reports.append(try storage(of: node, meanwhile: idle)) }
             return reports.flatMap(\.groups).allSatisfy {
                 $0.unwrittenFlushes == 0 && ($0.mergeDebtBytes == 0 || SystemClock.instant() > end)
             }

@@ -13,7 +13,7 @@ struct NodeListCommand: Command {
             addresses. replicas and leads are lists of groups.
             """)
 
-    /// Released Helm charts read this table, so its columns must stay.
+    /// The Helm chart reads this table, so its columns must stay.
     static let columns: [Table.Column] = [
         .node,
         .init("STATE", means: "active, draining, leaving or gone"),

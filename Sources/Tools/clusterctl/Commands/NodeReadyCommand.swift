@@ -40,8 +40,8 @@ struct NodeReadyCommand: Command {
         return status == .ready ? .good : .bad
     }
 
-    /// Returns the node's answer and its id. The id is nil if a node of an earlier release was
-    /// asked by address, because that release does not send it.
+    /// Returns the node's answer and its id. The id is nil if an address was asked, and its
+    /// response does not name the node.
     private func ask(_ options: GlobalOptions) throws(ControlFailure) -> (NodeAnswer, NodeID?) {
         let (access, call) = (try ClusterAccess(options), AdminRoutes.readiness(query))
         // Anybody may ask whether a node is ready, so a single `--address` needs neither the admin
@@ -66,16 +66,10 @@ struct NodeReadyCommand: Command {
     private func status(in answer: NodeAnswer, of name: String) throws(ControlFailure)
         -> Readiness.Status
     {
-        let readiness: Readiness
         do throws(AdminCallFailure) {
-            readiness = try answer.shape(alsoWith: 503)
+            return try answer.shape(Readiness.self, alsoWith: 503).status
         } catch {
             throw error.asControlFailure("\(name): ")
         }
-        // A node of an earlier version ignores the query, and so does not set `isWhole`.
-        if query.wantsWholeReplicas, readiness.status == .ready, !readiness.isWhole {
-            throw .bad("\(name) runs an earlier version, which does not know --whole")
-        }
-        return readiness.status
     }
 }

@@ -119,14 +119,10 @@ struct ErasureList {
                     if error.weight >= worst.weight { worst = error }
                 }
             }
-            let isFirst = query == groupsQuery
-            if !isFirst, try !allGroups(endpoints).contains(query.group) { return nil }
-            // A node of an earlier release does not know this query, so retrying would not help.
-            let isEarlier = isFirst && worst.isNotFound
-            guard !isEarlier, SystemClock.instant() < deadline else {
-                let hint = worst.isNotFound ? " (earlier versions need a backup and --from)" : ""
+            if query != groupsQuery, try !allGroups(endpoints).contains(query.group) { return nil }
+            guard SystemClock.instant() < deadline else {
                 throw worst.asControlFailure(
-                    "no leader of \(query.group) has listed its erasures\(hint): ")
+                    "no leader of \(query.group) has listed its erasures: ")
             }
             try pause(.milliseconds(250))
         }

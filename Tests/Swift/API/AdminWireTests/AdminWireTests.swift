@@ -149,18 +149,6 @@ private func user() -> UserStatus {
                 """)
     }
 
-    @Test("a group of an earlier version has no members that are known of")
-    func earlierGroup() throws {
-        let earlier: Bytes = """
-            {"group":101,"kind":"messages","leader":null,"term":3,"commit":40,"applied":39,\
-            "first":1,"last":41,"role":"follower","node":2}
-            """
-        let status = try GroupStatus.decode(earlier)
-        #expect(status.members.isEmpty)
-        #expect(status.replica == nil)
-        #expect(status.waitsFor.isEmpty)
-    }
-
     @Test("fields that a later version adds are ignored")
     func unknownFields() throws {
         #expect(

@@ -66,7 +66,7 @@ struct GatheringsTests {
         #expect(!Gathering.needsPlannedGroups(brief, from: LogIndex(7)))
         #expect(Gathering.needsPlannedGroups(brief, from: LogIndex(8)))
         #expect(Gathering.needsPlannedGroups(whole, from: .zero))
-        // This is how nodes of release 0.8 recognize the question.
+        // This is how nodes of release 0.9 recognize the question.
         #expect(try AdminRoutes.status.input(in: brief.payload.text ?? "") != nil)
     }
 }

@@ -59,12 +59,4 @@ struct AddressTests {
         #expect(result.status == .bad && result.errors.contains("lead to two clusters"))
         #expect(cluster.responders.allSatisfy { $0?.requests.isEmpty == true })
     }
-
-    @Test("a node without a roster cannot stand for its cluster")
-    func needsARoster() throws {
-        let body = AdminError(code: "not_found", message: "unknown path").encoded()
-        let cluster = try TestCluster([["GET /admin/v1/roster": [.init(status: 404, body: body)]]])
-        let result = cluster.run("status", "--address", "127.0.0.1:\(cluster.adminPorts[0])")
-        #expect(result.status == .bad && result.errors.contains("without a roster"))
-    }
 }

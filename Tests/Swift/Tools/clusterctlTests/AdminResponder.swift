@@ -12,7 +12,7 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
     struct Reply: Sendable {
         var status = 200
         var body: Bytes
-        /// Nil for a node of an earlier version.
+        /// Nil for a response without these headers.
         var answerer: Answerer?
         /// What the node's clock shows.
         var time: WallTime?

@@ -71,11 +71,11 @@ struct NodeCommandTests {
         #expect(cluster.responders[0]?.requests.allSatisfy { $0.body.isEmpty } == true)
     }
 
-    @Test("node ready tells of one node, and believes only a node that knows --whole")
+    @Test("node ready tells of one node, and with --whole of its replicas")
     func ready() throws {
         let ready = AdminResponder.Reply(body: Readiness(.ready).encoded())
-        let replies = [
-            .init(status: 503, body: Readiness(.catchingUp).encoded()), ready,
+        let replies: [AdminResponder.Reply] = [
+            .init(status: 503, body: Readiness(.catchingUp).encoded()),
             .init(body: Readiness(.ready, isWhole: true).encoded()),
         ]
         let cluster = try TestCluster([
@@ -86,11 +86,10 @@ struct NodeCommandTests {
         #expect(cluster.run("node", "ready").status == .usage)
         let whole = ["node", "ready", "--node", "1", "--whole"]
         #expect(cluster.run(whole) == (.bad, "n1 is not ready: catching_up\n", ""))
-        #expect(cluster.run(whole).errors.contains("earlier version"))
         #expect(cluster.run(whole).status == .good)
     }
 
-    @Test("node ready believes an address whose node, of an earlier version, does not give its id")
+    @Test("node ready believes an address whose response names no node")
     func readyWithoutID() throws {
         let replies: [AdminResponder.Reply] = [
             .init(status: 503, body: Readiness(.catchingUp).encoded()),

@@ -61,9 +61,8 @@ struct PushCommandTests {
         #expect(status == .bad && output.hasPrefix("u7 has no device with a push token"))
     }
 
-    @Test(arguments: ["unknown path", "no such path"])
-    func `a released node is passed over, or named as too old`(message: String) throws {
-        let refusal = AdminError(code: "not_found", message: message).encoded()
+    @Test func `a node that lacks the route is passed over, or named as too old`() throws {
+        let refusal = AdminError(code: "not_found", message: "unknown path").encoded()
         let cluster = try TestCluster([
             [Self.request: [.init(status: 404, body: refusal)]],
             [Self.request: [.init(body: report([.delivered]).encoded())]],

@@ -40,7 +40,8 @@ enum Scripts {
         status.members = (1...3).map {
             GroupMember(
                 node: NodeID($0), replica: ReplicaID(UInt64($0) + 70), standing: .voter,
-                match: leader == node ? LogIndex(applied) : nil)
+                match: leader == node ? LogIndex(applied) : nil,
+                isInStep: leader == node ? true : nil)
         }
         status.preferred = NodeID(1)
         return status
