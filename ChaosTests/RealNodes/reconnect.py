@@ -40,11 +40,12 @@ def measure(cluster: WatchedCluster, connections: int) -> dict[str, float]:
     ready_ms = {event["node"]: event["time"] for event in reversed(unfenced)}
     elected = [event["group"] for event in elections(events)]
     figures: dict[str, float] = json.loads(output)
+    reports = cluster.order("status", "--wait", 60)["nodes"]
     return figures | {
         "ready_ms": max(ready_ms.values()) - start_ms,
         "fences": sum(event["time"] > ready_ms[event["node"]] for event in fences(events)),
         "further_elections": len(elected) - len(set(elected)),
-        "longest_turn_us": max(node["longest_turn_us"] for node in cluster.order("nodes")),
+        "longest_turn_us": max(node["longest_turn_us"] for node in reports),
         "peak_mib": peak_mib(cluster),
     }
 

@@ -93,7 +93,7 @@ class Cluster(ChatCluster):
         self.launch()
         self.order("status", "--wait", 300)
         for _ in attempts(f"the account {user}"):
-            if self.run("clusterctl", "user", "--id", str(user)).returncode == 0:
+            if self.run("clusterctl", "user", "show", "--id", str(user)).returncode == 0:
                 return time.monotonic() - began
 
     def resident_bytes(self):

@@ -180,5 +180,5 @@ class AppIDs(unittest.TestCase):
         for path in "me", user:
             profile = self.call(200, f"GET /v1/users/{path}", token=token)
             self.assertEqual({name: profile[name] for name in wanted}, wanted)
-        shown = json.loads(self.cluster.run("clusterctl", "user", f"~{user}", "--json").stdout)
+        shown = self.cluster.order("user", "show", f"~{user}")
         self.assertEqual((shown["external"], shown["data"]), ("gina", wanted["data"]))

@@ -136,7 +136,7 @@ class Backup(unittest.TestCase):
     def check_chats(self, new, anna, ben):
         for _ in attempts("the chats that the membership group has, in the message groups"):
             chats = {user["user"]: new.sync(user)[0] for user in [anna, ben]}
-            decided = {user: new.control("user", "--id", user)["chats"] for user in chats}
+            decided = {user: new.control("user", "show", "--id", user)["chats"] for user in chats}
             if decided == {user: len(chats[user]) for user in chats}:
                 break
         self.assertLessEqual(set(self.acknowledged), chats[anna["user"]])
@@ -295,7 +295,7 @@ class Backup(unittest.TestCase):
         self.assertEqual(found["entry"][-1]["text"], '"208"\n\u001b')
         self.assertNotIn(r'\"209\"', result.stdout)
         self.assertEqual(found["end"], [{"chats": 2, "entries": len(own)}])
-        self.assertEqual(old.control("user", "dora")["devices"], [dora["device"]])
+        self.assertEqual(old.control("user", "show", "dora")["devices"], [dora["device"]])
         self.assertIn("no such user", old.run("clusterctl", "user", "export", "nobody").stderr)
 
     def test_an_export_has_a_left_chat_of_a_disabled_user(self):

@@ -59,7 +59,8 @@ class WithoutFile(unittest.TestCase):
         self.assertEqual(status["cluster"], "ports")
         self.assertEqual([node["state"] for node in status["nodes"]], ["ready"] * 3)
         self.assertEqual([group["group"] for group in status["groups"]], [0, 1, 100, 101])
-        self.assertEqual([node["node"] for node in self.result("nodes", "--node", 3)], [3])
+        nodes = self.result("status", "--node", 3)["nodes"]
+        self.assertEqual([node["node"] for node in nodes], [3])
         self.assertEqual(self.result("node", "ready", TOKEN="")["node"], 2)
         self.assertEqual(self.error(1, "user", "show", "nobody")["code"], "not_found")
         note = clusterctl("set", "chats.retentionSeconds", 86400, **self.variables)
@@ -73,16 +74,16 @@ class WithoutFile(unittest.TestCase):
         address, file = ["--address", self.addresses[0]], self.cluster.folder / "cluster.json5"
         flags = ["--token-file", token, "--authority", self.variables["AUTHORITY"]]
         for words in address + flags, ["--config", file], ["--config", file, *address]:
-            self.assertEqual(len(self.result("nodes", *words, **wrong)), 3)
+            self.assertEqual(len(self.result("status", *words, **wrong)["nodes"]), 3)
         self.result("version", **wrong)
 
     def wrong_tokens_and_certificates_are_refused(self) -> None:
         token = self.cluster.token
-        self.assertEqual(self.error(1, "nodes", TOKEN=token[::-1])["code"], "unauthenticated")
-        self.assertIn("ROOKERY_TOKEN must", self.error(2, "nodes", TOKEN=token[1:])["message"])
-        self.assertIn("token is missing", self.error(2, "nodes", TOKEN="")["message"])
+        self.assertEqual(self.error(1, "status", TOKEN=token[::-1])["code"], "unauthenticated")
+        self.assertIn("ROOKERY_TOKEN must", self.error(2, "status", TOKEN=token[1:])["message"])
+        self.assertIn("token is missing", self.error(2, "status", TOKEN="")["message"])
         self.cluster.make_certificate("other")
-        error = self.error(3, "nodes", AUTHORITY=self.cluster.folder / "other.pem")
+        error = self.error(3, "status", AUTHORITY=self.cluster.folder / "other.pem")
         self.assertIn("certificate", error["message"])
 
     def the_client_port_and_plain_text_get_advice(self) -> None:
@@ -94,7 +95,8 @@ class WithoutFile(unittest.TestCase):
     def any_address_of_a_list_or_a_name_will_do(self) -> None:
         self.cluster.kill(0)
         name = self.addresses[2].replace("127.0.0.1", "https://localhost")
-        nodes = self.result("nodes", ADDRESS=f"{self.addresses[0]}, {name}/")
+        variables = self.variables | {"ADDRESS": f"{self.addresses[0]}, {name}/"}
+        nodes = json.loads(clusterctl("status", "--json", **variables).stdout)["nodes"]
         self.assertEqual([node["state"] == "down" for node in nodes], [True, False, False])
 
 

@@ -97,7 +97,8 @@ class Import(unittest.TestCase):
             (write_telegram, "telegram:user0"),
             (write_whatsapp, "whatsapp:Anna"),
         ]:
-            command = [nodes.ROOT / "scripts/convert-export", *write(self.cluster.folder)]
+            command = [nodes.PROGRAMS / "clusterctl", "import", "--lines", "--from"]
+            command += write(self.cluster.folder)
             lines = subprocess.run(command, capture_output=True, check=True).stdout
             half = b"".join(lines.splitlines(True)[:150])
             for data in [half, lines, b"\xef\xbb\xbf" + lines.replace(b"\n", b"\r\n\r\n")]:

@@ -35,7 +35,7 @@ class InstallTests(unittest.TestCase):
 
     def expect_secrets(self, config, place):
         for status, *command in [
-            (78, "chatnode", "--node", "1"), (2, "clusterctl", "nodes"), (2, "chatbench", "send")
+            (78, "chatnode", "--node", "1"), (2, "clusterctl", "status"), (2, "chatbench", "send")
         ]:
             said = self.call(*command, "--config", config, status=status)
             self.assertIn(f"{self.folder / place} does not exist", said)

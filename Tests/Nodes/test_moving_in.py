@@ -116,7 +116,7 @@ class MovingIn(unittest.TestCase):
         self.assertTrue(self.call("GET", address, ida) == PICTURE)
         for outsider in [ole, stranger.token]:
             self.assertEqual(self.call("GET", address, outsider)["code"], "not_found")
-        self.assertTrue(self.control("user", "gone")[0]["disabled"])
+        self.assertTrue(self.control("user", "show", "gone")[0]["disabled"])
         again = self.move()
         self.assertEqual({row["stored"] for row in again["counts"].values()}, {0})
         self.assertEqual((again["links"], again["notes"]), ([], []))

@@ -38,7 +38,7 @@ struct AccountCommandTests {
         let cluster = try TestCluster([
             ["GET /admin/v1/users?name=anna": [reply], "GET /admin/v1/users/1": [reply]]
         ])
-        let (status, output, _) = cluster.run("user", "anna")
+        let (status, output, _) = cluster.run("user", "show", "anna")
         #expect(status == .good)
         #expect(
             output == """
@@ -50,7 +50,7 @@ struct AccountCommandTests {
                 devices       d5
 
                 """)
-        #expect(cluster.run("user", "u1", "--id").output == output)
+        #expect(cluster.run("user", "show", "u1", "--id").output == output)
     }
 
     @Test("an account is disabled, and shown as it is then")
@@ -125,7 +125,7 @@ struct AccountCommandTests {
             nil, [request: [Scripts.rejection(503, "no_quorum", "no leader")]],
             [request: [.init(body: Self.anna.encoded())]],
         ])
-        #expect(cluster.run("user", "anna", "--json").status == .good)
+        #expect(cluster.run("user", "show", "anna", "--json").status == .good)
     }
 
     @Test("of several nodes' failures the most informative one is printed")
@@ -134,7 +134,7 @@ struct AccountCommandTests {
             ["GET /admin/v1/users?name=anna": [Scripts.rejection(503, "no_quorum", "no leader")]],
             nil,
         ])
-        let (status, _, errors) = cluster.run("user", "anna")
+        let (status, _, errors) = cluster.run("user", "show", "anna")
         #expect(status == .bad)
         #expect(errors == "no leader (no_quorum)\n")
     }
@@ -144,10 +144,10 @@ struct AccountCommandTests {
         let cluster = try TestCluster([
             ["GET /admin/v1/users?name=bob": [Scripts.rejection(404, "not_found", "no such user")]]
         ])
-        let (status, _, errors) = cluster.run("user", "bob")
+        let (status, _, errors) = cluster.run("user", "show", "bob")
         #expect(status == .bad)
         #expect(errors == "no such user (not_found)\n")
-        #expect(try TestCluster([nil, nil]).run("user", "bob").status == .unreachable)
+        #expect(try TestCluster([nil, nil]).run("user", "show", "bob").status == .unreachable)
     }
 
     @Test("a token is printed alone")

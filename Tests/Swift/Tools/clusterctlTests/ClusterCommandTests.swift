@@ -36,7 +36,7 @@ struct ClusterCommandTests {
     @Test("every request has the admin token")
     func sendsToken() throws {
         let cluster = try TestCluster([Scripts.answering(1)])
-        _ = cluster.run("nodes")
+        _ = cluster.run("groups")
         let requests = try #require(cluster.responders.first??.requests)
         #expect(requests.map(\.bearerToken) == [cluster.token])
     }
@@ -111,12 +111,11 @@ struct ClusterCommandTests {
         #expect(output.contains("g100   messages    n1 "))
     }
 
-    @Test("nodes as JSON lists every node, including those that are down")
+    @Test("status as JSON lists every node, including those that are down")
     func nodesAsJSON() throws {
         let cluster = try TestCluster([Scripts.answering(1), nil])
-        let (status, output, _) = cluster.run("nodes", "--json")
-        #expect(status == .good)
-        let nodes = try NodeStatus.decodeList(Bytes(output))
+        let report = try JSONValue.parse(Bytes(cluster.run("status", "--json").output))
+        let nodes = try NodeStatus.decodeList(try #require(report["nodes"]).encoded())
         #expect(nodes == [Scripts.node(1), .down(NodeID(2), url: "http://127.0.0.1:202")])
     }
 
@@ -201,12 +200,10 @@ struct ClusterCommandTests {
     func showsFenced() throws {
         var node = Scripts.node(1, state: .starting)
         node.isFencedAgain = true
-        var script = Scripts.answering(1)
-        script["GET /admin/v1/nodes"] = [.init(body: NodeStatus.encodeList([node]))]
-        let cluster = try TestCluster([script])
-        let table = cluster.run("nodes").output
-        #expect(table.contains(" fenced ") && !table.contains("starting"))
-        #expect(cluster.run("nodes", "--json").output.contains(#""state":"starting""#))
+        let report = StatusReport(cluster: "test", node: node, groups: [])
+        let cluster = try TestCluster([["GET /admin/v1/status": [.init(body: report.encoded())]]])
+        #expect(cluster.run("status").output.contains("\nn1    fenced "))
+        #expect(cluster.run("status", "--json").output.contains(#""state":"starting""#))
     }
 
     @Test("groups explains a term that has jumped", arguments: [3, 55_003] as [UInt64])
@@ -297,7 +294,7 @@ struct ClusterCommandTests {
         withExtendedLifetime(silent) {}
     }
 
-    @Test("a command exits with 3 if no node answers", arguments: ["status", "nodes", "groups"])
+    @Test("a command exits with 3 if no node answers", arguments: ["status", "groups"])
     func isUnreachable(_ command: String) throws {
         let cluster = try TestCluster([nil, nil])
         let (status, output, _) = cluster.run(command)
@@ -317,7 +314,7 @@ struct ClusterCommandTests {
               dataDirectory: "n1", roles: ["gateway", "storage"] }] }
             """
         try cluster.write("cluster.json5", other)
-        let (status, output, errors) = cluster.run("nodes", "--timeout", "0.1")
+        let (status, output, errors) = cluster.run("status", "--timeout", "0.1")
         #expect(status == .unreachable)
         #expect(output.contains("n1    down"))
         #expect(errors.contains("did not answer within"))
@@ -326,9 +323,9 @@ struct ClusterCommandTests {
     @Test("a rejected token exits with 1 and says what to do")
     func tokenIsRejected() throws {
         let cluster = try TestCluster([
-            ["GET /admin/v1/nodes": [Scripts.rejection(401, "unauthenticated", "token")]]
+            ["GET /admin/v1/status": [Scripts.rejection(401, "unauthenticated", "token")]]
         ])
-        let (status, _, errors) = cluster.run("nodes")
+        let (status, _, errors) = cluster.run("status")
         #expect(status == .bad)
         #expect(errors.contains("does it run with the same secret directory?"))
     }

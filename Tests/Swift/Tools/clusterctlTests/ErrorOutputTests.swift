@@ -32,8 +32,8 @@ struct ErrorOutputTests {
 
     @Test("a command that prints a result although no node answers also ends with the error")
     func followsAResult() throws {
-        let result = try TestCluster([nil]).run("nodes", "--json")
-        #expect(try JSONValue.parse(Bytes(result.output)).array?.count == 1)
+        let result = try TestCluster([nil]).run("status", "--json")
+        #expect(try JSONValue.parse(Bytes(result.output))["nodes"]?.array?.count == 1)
         #expect(try Self.error(in: result.errors)["code"] == "unreachable")
     }
 

@@ -32,7 +32,7 @@ struct FileCommandTests {
     @Test("a missing configuration is wrong usage for other commands")
     func needsConfiguration() {
         var console = RecordingConsole()
-        let words = ["nodes", "--config", "/nowhere/at-all.json5"]
+        let words = ["status", "--config", "/nowhere/at-all.json5"]
         #expect(ClusterControl.run(words, &console) == .usage)
         #expect(console.errors.contains("with --config FILE"))
     }
@@ -72,7 +72,7 @@ struct FileCommandTests {
         #expect(kept.status == .good)
         #expect(kept.output == "\(secrets) already has all secrets\n")
         #expect(try cluster.folder(named: "secrets").remove("admin"))
-        #expect(cluster.run("nodes").status == .usage)
+        #expect(cluster.run("status").status == .usage)
         #expect(cluster.run("secrets", "create").output == "\(secrets): created admin\n")
         #expect(cluster.run("secrets", "create", "--directory", cluster.config).status == .bad)
     }
@@ -80,7 +80,7 @@ struct FileCommandTests {
     @Test(
         "invalid values are wrong usage",
         arguments: [
-            ["nodes", "--node", "9"], ["nodes", "--node", "x"], ["nodes", "--timeout", "0"],
+            ["status", "--node", "9"], ["status", "--node", "x"], ["status", "--timeout", "0"],
             ["status", "--wait", "-1"], ["status", "--wait", "nan"], ["status", "--wait", "1e9"],
         ])
     func rejectsValues(_ words: [String]) throws {

@@ -64,7 +64,6 @@ enum Scripts {
     static func answering(_ node: UInt16, leader: UInt16? = 1) -> Script {
         [
             "GET /admin/v1/status": [status(node, leader: leader)],
-            "GET /admin/v1/nodes": [.init(body: NodeStatus.encodeList([Self.node(node)]))],
             "GET /admin/v1/groups": [
                 .init(body: GroupStatus.encodeList(replicas(on: node, leader: leader)))
             ],
