@@ -46,7 +46,7 @@ def listed() -> list[str]:
 
 @cache
 def examples() -> dict[str, list[str]]:
-    """By command. The completions also know the commands that help does not list."""
+    """By command. The completions name all commands, also one that help has left out."""
     levels = re.findall(r"'/([a-z/-]+) '\*\)", printed("completions", "bash"))
     names = [level.replace("/", " ") for level in levels]
     found = {}
@@ -108,12 +108,9 @@ class Examples(unittest.TestCase):
             self.assertEqual(result.returncode, 0, f"{line}\n{result.stdout}{result.stderr}")
             self.assertEqual(unexplained_columns(name, result.stdout), [], line)
 
-    def test_help_lists_each_command_once_or_names_the_one_that_covers_it(self) -> None:
-        self.assertEqual(len(listed()), len(set(listed())))
+    def test_help_lists_each_command_once(self) -> None:
+        self.assertEqual(sorted(listed()), sorted(examples()))
         self.assertGreater(len(listed()), 60)
-        for name in examples().keys() - listed():
-            [other] = re.findall(r'"clusterctl (.+)" in its place', printed("help", *name.split()))
-            self.assertIn(other, listed())
 
     def test_examples_on_one_node(self) -> None:
         hook = self.enterContext(running_hook())

@@ -11,7 +11,7 @@ enum CommandHints {
         ("ring", ["hash", "hashring", "hash-ring", "arc", "arcs", "slots"]),
         ("ring owner", ["where", "whereis", "which", "home", "node", "locate", "lookup", "find"]),
         ("znode ls", ["zk", "zookeeper", "tree"]),
-        ("node list", ["member", "members", "peers", "servers", "hosts"]),
+        ("node list", ["nodes", "member", "members", "peers", "servers", "hosts"]),
         ("problems", ["alarm", "alarms", "alerts", "errors", "doctor"]),
         ("events", ["log", "logs"]),
         ("top", ["stats", "load"]),

@@ -22,16 +22,12 @@ struct CompletionScripts {
         for path in commands.map(\.path) {
             paths += (0...path.count).map { Array(path[..<$0]) }.filter { !paths.contains($0) }
         }
-        let shown = commands.filter { HelpTopics.replacement(of: $0) == nil }
         for path in paths {
             let command = commands.first { $0.path == path }
             let options = (command?.options ?? []) + globalOptions
-            // As in the help, a command that another command replaces is not offered, but its
-            // options are still completed.
-            var words = paths.filter { next in
-                !next.isEmpty && next.dropLast() == path
-                    && shown.contains { $0.path.starts(with: next) }
-            }.map { next in (next[path.count], shown.first { $0.path == next }?.summary ?? "") }
+            var words = paths.filter { !$0.isEmpty && $0.dropLast() == path }.map { next in
+                (next[path.count], commands.first { $0.path == next }?.summary ?? "")
+            }
             // "help" is no level, so the commands are offered again after it.
             if path.isEmpty { words.append(("help", "Describes a command, with examples.")) }
             levels.append(

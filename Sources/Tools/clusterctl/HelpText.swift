@@ -16,15 +16,13 @@ struct HelpText {
     /// list of all commands.
     func text(for path: [String]) -> String {
         let family = commands.filter { $0.path.starts(with: path) }
-        // A command that another one has replaced, such as `nodes`, still works but is not listed.
-        let shown = family.filter { HelpTopics.replacement(of: $0) == nil }
         let parts =
             if path.isEmpty {
-                overview(of: shown)
+                overview(of: family)
             } else if let command = family.first(where: { $0.path == path }) {
-                page(of: command, beside: shown.filter { $0.path != path })
+                page(of: command, beside: family.filter { $0.path != path })
             } else {
-                ["usage:\n" + listed(shown)]
+                ["usage:\n" + listed(family)]
             }
         return (parts + [Self.optionList("options everywhere:", globalOptions), Self.footer])
             .filter { !$0.isEmpty }.joined(separator: "\n")
@@ -55,9 +53,6 @@ struct HelpText {
         of command: CommandDescription, beside others: [CommandDescription]
     ) -> [String] {
         var parts = [Self.usage(of: command), "\(command.summary)\n"]
-        if let other = HelpTopics.replacement(of: command) {
-            parts.append("The list of commands has \"clusterctl \(other)\" in its place.\n")
-        }
         if !command.details.isEmpty { parts.append("\(command.details)\n") }
         if !command.columns.isEmpty { parts.append(Self.columnList(command.columns)) }
         if !others.isEmpty { parts.append("see also:\n\(listed(others))") }

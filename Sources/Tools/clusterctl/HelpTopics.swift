@@ -160,21 +160,9 @@ enum HelpTopics {
         ),
     ]
 
-    /// Commands that another command replaces. They keep working, but the help lists only the
-    /// replacement.
-    private static let replaced: [(entry: Entry, by: String)] = [
-        (("nodes", [""]), by: "status"),
-        (("user", ["anna"]), by: "user show"),
-    ]
-
-    /// The name of the command that the help lists in place of `command`.
-    static func replacement(of command: CommandDescription) -> String? {
-        replaced.first { $0.entry.command == command.name }?.by
-    }
-
     /// Command lines without the program's name.
     static func examples(of command: CommandDescription) -> [String] {
-        (topics.flatMap(\.entries) + replaced.map(\.entry)).filter { $0.command == command.name }
+        topics.flatMap(\.entries).filter { $0.command == command.name }
             .flatMap(\.examples).map { $0.isEmpty ? command.name : "\(command.name) \($0)" }
     }
 

@@ -15,7 +15,7 @@ enum CommandTable {
     static let commands: [any Command.Type] = [
         StatusCommand.self, ProblemsCommand.self, ExplainCommand.self, TopCommand.self,
         EventsCommand.self, PageCommand.self, MetricsCommand.self, BundleCommand.self,
-        NodesCommand.self, NodeListCommand.self, NodeAddCommand.self, NodeReadyCommand.self,
+        NodeListCommand.self, NodeAddCommand.self, NodeReadyCommand.self,
         NodeDrainCommand.self, NodeUndrainCommand.self,
         NodeRemoveCommand.self, GroupsCommand.self, GroupListCommand.self,
         GroupMoveCommand.self, GroupCancelCommand.self, GroupSplitCommand.self,
@@ -25,7 +25,7 @@ enum CommandTable {
         BucketShowCommand.self, BucketOnCommand.self, BucketOffCommand.self,
         BucketCheckCommand.self,
         ChatCommand.self, ChatDeleteCommand.self,
-        UserCommand.self, UserShowCommand.self, UserDevicesCommand.self,
+        UserShowCommand.self, UserDevicesCommand.self,
         UserLogInsCommand.self, UserIdentitiesCommand.self,
         UserListCommand.self, UserExportCommand.self, UserEraseCommand.self,
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,

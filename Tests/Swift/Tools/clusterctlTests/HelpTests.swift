@@ -3,7 +3,7 @@ import Testing
 
 struct HelpTests {
     static let levels = [
-        "", "status", "nodes", "groups", "group", "group list", "group transfer",
+        "", "status", "groups", "group", "group list", "group transfer",
         "group add-learner", "group promote", "group demote", "group remove",
         "group recover", "group cancel", "upgrade finish", "shards", "chat", "backup", "backups",
         "restore", "upgrade begin",
@@ -56,7 +56,7 @@ struct HelpTests {
         #expect(output(of: ["help"] + words) == output(of: words + ["--help"]))
     }
 
-    @Test("the overview begins with the common commands, and has one of two that overlap")
+    @Test("the overview begins with the common commands")
     func arranges() {
         let overview = output(of: ["help"])
         let common = overview.split(separator: "\n").drop { $0 != "Common commands:" }.dropFirst()
@@ -65,10 +65,8 @@ struct HelpTests {
         }
         #expect(common.first?.hasSuffix("leader, term, replicas and lag.") == true)
         #expect(overview.contains("\n  group list ") && overview.contains("\n  groups "))
-        #expect(!overview.contains("\n  nodes "))
-        #expect(output(of: ["help", "nodes"]).contains("\"clusterctl status\" in its place"))
         let script = output(of: ["completions", "fish"])
-        #expect(script.contains(" -a help ") && !script.contains(" -a nodes "))
+        #expect(script.contains(" -a help "))
         #expect(script.contains(" -a groups "))
         #expect(script.contains("'__clusterctl_at /groups' -l digests"))
     }
@@ -98,6 +96,7 @@ struct HelpTests {
         ("where anna", "\"ring owner\"?"), ("ring anna", "\"ring owner\"?"),
         ("user node anna", "\"ring owner\"?"), ("stop n2", "neither starts nor stops nodes"),
         ("bag", "unknown command \"bag\"\n"), ("rign", "\"ring\"?"),
+        ("nodes", "\"node list\"?"), ("user anna", "use one of: show, "),
     ]
 
     @Test("an unknown command gets a hint at the right one", arguments: hints)

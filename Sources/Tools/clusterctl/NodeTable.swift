@@ -1,38 +1,5 @@
 import AdminWire
 import Base
-import Configuration
-
-/// `clusterctl nodes`
-struct NodesCommand: Command {
-    static let description = CommandDescription(
-        path: ["nodes"], summary: "Lists the nodes with their state, load and memory.",
-        isWatchable: true,
-        columns: NodeTable.columns,
-        details: """
-            Exits with 3 if no node answers.
-            JSON: a list of {node, pid, url, state, ...}; pid is 0 for a node that is down. A
-            node that the table shows as fenced has the state starting, and fenced_again: true.
-            """)
-
-    init(_ arguments: CommandArguments) {}
-
-    func run(
-        _ options: GlobalOptions, _ console: inout some Console
-    ) throws(ControlFailure) -> ControlStatus {
-        let endpoints = try options.endpoints()
-        let responses = NodeResponses(try endpoints.askAll(AdminRoutes.nodes())) {
-            answer throws(AdminCallFailure) in
-            try answer.list(of: NodeStatus.self)
-        }
-        let down = responses.failed.map { NodeStatus.down($0.node.id, url: $0.node.clientURL) }
-        let nodes = (responses.answered.flatMap(\.value) + down).sorted { $0.node < $1.node }
-        console.write(
-            options.printsJSON
-                ? NodeStatus.encodeList(nodes).line : NodeTable.table(nodes).text)
-        responses.writeErrors(to: &console)
-        return responses.status
-    }
-}
 
 /// A table with one row for each node.
 enum NodeTable {

@@ -1,22 +1,6 @@
 import AdminWire
 import Base
 
-/// `clusterctl user`
-struct UserCommand: AccountCommand {
-    static let description = CommandDescription(
-        path: ["user"], summary: "Shows an account.",
-        operands: [UserOperand.operand], options: [UserOperand.option],
-        details: "For an account with the name of a command: clusterctl user -- import")
-
-    let operand: UserOperand
-
-    func run(
-        _ options: GlobalOptions, _ console: inout some Console
-    ) throws(ControlFailure) -> ControlStatus {
-        try operand.show(options, &console)
-    }
-}
-
 extension UserStatus {
     var table: Table {
         .facts(
