@@ -55,6 +55,10 @@ public enum AdminRoutes {
     public static let placement = Read<PlacementStatus>(.get, "/admin/v1/placement")
     /// The cluster format in use, and the formats that each node supports.
     public static let upgrade = Read<UpgradeStatus>(.get, "/admin/v1/upgrade")
+    /// Makes a cluster that waits in an old format write `ClusterFormat.oldestServed`. This is no
+    /// field of `finishUpgrade`, because a node of 0.9 would ignore the field and finish.
+    public static let beginUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
+        .post, "/admin/v1/upgrade/begin")
     /// Makes the cluster write the newest format that all nodes support.
     public static let finishUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
         .post, "/admin/v1/upgrade")
@@ -179,8 +183,8 @@ public enum AdminRoutes {
     public static let userEntries = AdminRoute<EntriesQuery, EntriesPage>(
         .post, "/admin/v1/exports/entries")
 
-    /// Looks up a user. A name is sent as a query parameter, because a node of an older release
-    /// could take a name of digits in the path for an id.
+    /// Looks up a user. A name is sent as a query parameter, so that a name of digits is never
+    /// taken for an id.
     public static func user(_ user: UserReference) -> AdminCall<UserStatus> {
         switch user {
         case .id: userInPath(user)

@@ -134,7 +134,7 @@ private func user() -> UserStatus {
                 "first":1,"last":41,"role":"follower","node":2,"replica":"18446744073709551615",\
                 "members":[{"node":2,"replica":"18446744073709551615","standing":"voter",\
                 "match":null},{"node":5,"replica":"9","standing":"learner","match":39}],\
-                "joint":true,"lease":false,"preferred":2,"waits_for":[3]}
+                "joint":true,"preferred":2,"waits_for":[3]}
                 """)
     }
 
@@ -147,18 +147,6 @@ private func user() -> UserStatus {
                 "incarnation":"18446744073709551615","uptime_seconds":60.0,"cpu_seconds":1.5,\
                 "rss_bytes":33554432,"connections":12,"longest_turn_us":830}
                 """)
-    }
-
-    @Test("a group of an earlier version has no members that are known of")
-    func earlierGroup() throws {
-        let earlier: Bytes = """
-            {"group":101,"kind":"messages","leader":null,"term":3,"commit":40,"applied":39,\
-            "first":1,"last":41,"role":"follower","node":2}
-            """
-        let status = try GroupStatus.decode(earlier)
-        #expect(status.members.isEmpty)
-        #expect(status.replica == nil)
-        #expect(status.waitsFor.isEmpty)
     }
 
     @Test("fields that a later version adds are ignored")

@@ -40,9 +40,9 @@ enum Scripts {
         status.members = (1...3).map {
             GroupMember(
                 node: NodeID($0), replica: ReplicaID(UInt64($0) + 70), standing: .voter,
-                match: leader == node ? LogIndex(applied) : nil)
+                match: leader == node ? LogIndex(applied) : nil,
+                isInStep: leader == node ? true : nil)
         }
-        status.holdsLease = leader == node
         status.preferred = NodeID(1)
         return status
     }
@@ -64,7 +64,6 @@ enum Scripts {
     static func answering(_ node: UInt16, leader: UInt16? = 1) -> Script {
         [
             "GET /admin/v1/status": [status(node, leader: leader)],
-            "GET /admin/v1/nodes": [.init(body: NodeStatus.encodeList([Self.node(node)]))],
             "GET /admin/v1/groups": [
                 .init(body: GroupStatus.encodeList(replicas(on: node, leader: leader)))
             ],
