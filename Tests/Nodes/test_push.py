@@ -515,6 +515,13 @@ class Settings(PushCase):
         cluster.environment = lambda node: environment
         cluster.start()
         self.assertEqual(cluster.anna.call("GET", "/v1/push"), {"providers": []})
+        # Every node needs zlib.
+        (folder / "libz.so.1").touch()
+        result = subprocess.run(
+            command, env=environment, capture_output=True, text=True, timeout=60
+        )
+        self.assertEqual(result.returncode, 78)
+        self.assertRegex(result.stderr, "libz.so.1.*install")
 
 
 class Example(unittest.TestCase):

@@ -3,7 +3,7 @@
 ARG BASE=debian:bookworm-slim
 FROM $BASE
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends ca-certificates libcurl4 openssl \
+    && apt-get install --yes --no-install-recommends ca-certificates libcurl4 openssl zlib1g \
     && rm --recursive /var/lib/apt/lists \
     && useradd --uid 7081 --home-dir /var/lib/rookery rookery \
     && install --directory --owner rookery --mode 700 /var/lib/rookery /var/lib/rookery/secrets

@@ -3,9 +3,9 @@ import Glibc
 
 /// Unpacks one DEFLATE stream (RFC 1951) with the system's zlib.
 public final class Inflater {
-    /// The positions of fields in zlib's struct z_stream, which this class treats as an array of
+    /// The positions of fields in zlib's struct z_stream, which we treat as an array of
     /// machine words. `count` is the struct's size. Source: zlib.h.
-    private enum Word {
+    enum Word {
         static let (input, inputCount, output, outputCount, count) = (0, 1, 3, 4, 14)
     }
 

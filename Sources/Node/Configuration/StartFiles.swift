@@ -55,6 +55,7 @@ public struct StartFiles: Sendable {
         } catch {
             failures.append(Failure(text: "\(error)", isMissing: error.isMissing))
         }
+        loadZlib()
         if node.hooks.contains(where: { $0.check != nil }) { loadCheckLibrary() }
         for provider in node.push.providers {
             addCredentials(of: provider, in: configuration, sandboxKey: reading.sandboxKey)
@@ -66,6 +67,16 @@ public struct StartFiles: Sendable {
             } catch {
                 failures.append(error)
             }
+        }
+    }
+
+    /// Every node compresses the pages that it serves.
+    private mutating func loadZlib() {
+        do throws(SystemCallFailure) {
+            _ = try Gzip()
+        } catch {
+            let text: String = "a node needs zlib: \(error): install zlib1g (Debian) or zlib"
+            failures.append(Failure(text: text, isMissing: false))
         }
     }
 

@@ -17,28 +17,28 @@ enum ServedPages {
 
     static let forClients: [StaticPage] =
         pages(WebFiles.forClients()) + pages(ManualPages().files) + [openAPI]
-    static let forOperators: [StaticPage] = pages(WebFiles.forOperators())
+    /// The admin port sends no compressed files.
+    static let forOperators: [StaticPage] = WebFiles.forOperators().map {
+        StaticPage(path: $0.key, contentType: contentType(of: $0.key), body: $0.value)
+    }
 
-    // Debug builds do not compress, because unoptimised gzip would take most of a node's start.
-    #if DEBUG
-        private static let isCompressed = false
-    #else
-        private static let isCompressed = true
-    #endif
+    private static let gzip: Gzip = {
+        do throws(SystemCallFailure) {
+            return try Gzip()
+        } catch { unreachable("StartFiles has loaded zlib, but now: \(error)") }
+    }()
 
     private static var openAPI: StaticPage {
         let document = OpenAPIDocument(OperationTable.calls, sections: ProtocolSections.ofCalls())
-        return StaticPage(
-            path: "/openapi.json", contentType: "application/json", body: document.encoded(),
-            isCompressed: isCompressed)
+        return page("/openapi.json", type: "application/json", body: document.encoded())
     }
 
     private static func pages(_ files: [String: Bytes]) -> [StaticPage] {
-        files.map {
-            StaticPage(
-                path: $0.key, contentType: contentType(of: $0.key), body: $0.value,
-                isCompressed: isCompressed)
-        }
+        files.map { page($0.key, type: contentType(of: $0.key), body: $0.value) }
+    }
+
+    private static func page(_ path: String, type: String, body: Bytes) -> StaticPage {
+        StaticPage(path: path, contentType: type, body: body, compressedBody: gzip.compress(body))
     }
 
     private static func contentType(of path: String) -> String {

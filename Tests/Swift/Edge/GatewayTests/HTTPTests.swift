@@ -439,12 +439,16 @@ import Testing
 
     @Test func `the page is compressed on request, and not sent again if it is known`() throws {
         var rig = Rig()
+        rig.gateway.serve([
+            StaticPage(
+                path: "/", contentType: "text/html", body: "<p>hello</p>", compressedBody: "packed")
+        ])
         let client = rig.connect()
         try rig.request(.get, "/", headers: [("Accept-Encoding", "br, gzip")], on: client)
         let response = try #require(try rig.response(on: client))
         #expect(response.headers["Content-Encoding"] == "gzip")
         #expect(response.headers["Access-Control-Allow-Origin"] == "*")
-        #expect(response.body == Gzip.compress("<p>hello</p>"))
+        #expect(response.body == "packed")
         let tag = try #require(response.headers["ETag"])
         try rig.request(.get, "/", headers: [("If-None-Match", tag)], on: client)
         #expect(try rig.response(on: client)?.status == 304)
@@ -455,7 +459,7 @@ import Testing
 
     @Test func `an uncompressed page is sent as it is to a client that accepts gzip`() throws {
         var rig = Rig()
-        let page = StaticPage(path: "/", contentType: "text/html", body: "<p>", isCompressed: false)
+        let page = StaticPage(path: "/", contentType: "text/html", body: "<p>")
         rig.gateway.serve([page])
         let client = rig.connect()
         try rig.request(.get, "/", headers: [("Accept-Encoding", "gzip")], on: client)
