@@ -149,7 +149,7 @@ let modules: [Module] = [
         name: "PushWire", subject: .edge, kind: .pure, uses: ["ChatTypes", "Base", "Settings"]),
     Module(
         name: "PushSender", subject: .edge, kind: .io,
-        uses: ["PushWire", "HTTPWire", "SystemIO", "ChatTypes", "Base", "Settings"]),
+        uses: ["PushWire", "SystemIO", "ChatTypes", "Base", "Settings"]),
     Module(
         name: "Hooks", subject: .edge, kind: .pure,
         uses: [

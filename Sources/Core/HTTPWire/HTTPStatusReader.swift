@@ -12,7 +12,7 @@ public struct HTTPStatusReader: Sendable {
 
     /// The final status, 200 or more. Nil until its line is complete.
     public private(set) var status: Int?
-    /// The text of the field `Retry-After` in the final response. `RetryAfter` parses it.
+    /// The text of the field `Retry-After` in the final response.
     public private(set) var retryAfter: String?
     /// Whether further bytes change nothing.
     public private(set) var isComplete = false

@@ -1,5 +1,4 @@
 import Base
-import HTTPWire
 public import PushWire
 import Settings
 public import SystemIO

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import Configuration
 import HTTPWire
+import SystemIO
 
 /// One node's response, or why there is none.
 struct NodeAnswer {
@@ -20,7 +21,7 @@ struct NodeAnswer {
     /// What the node's own clock showed, in whole seconds. Nil without a response.
     var time: WallTime? {
         guard case .success(let response) = outcome else { return nil }
-        return response.headers["Date"].flatMap(HTTPDate.time)
+        return response.headers["Date"].flatMap(WallTime.init(httpDate:))
     }
 
     /// Turns the answer into a failure if it is from the wrong node or from another cluster.

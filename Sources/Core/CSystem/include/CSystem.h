@@ -12,12 +12,14 @@
 #include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 // GNU functions, declared by hand: defining _GNU_SOURCE here would change types that the overlay
 // has already imported.
 extern int malloc_trim(size_t padding);
 extern int accept4(int descriptor, struct sockaddr *address, socklen_t *length, int flags);
+extern char *strptime(const char *text, const char *format, struct tm *parts);
 
 // Calls a variadic function, such as curl_easy_setopt, with one number or address.
 static inline int csystem_call_variadic(intptr_t function, void *handle, int name, long value) {

@@ -1,4 +1,5 @@
 import Base
+import SystemIO
 
 /// The format of the dates and times in one WhatsApp export. It depends on the phone's language, so
 /// it is inferred from a pass over the whole file.
@@ -124,6 +125,8 @@ struct WhatsAppForm {
             }
         // Thai phones count the years of the Buddhist era.
         let year = given < 100 ? given + 2000 : given > 2500 ? given - 543 : given
-        return CalendarTime.days(year: year, month: month, day: day)
+        return WallTime("\(year)-\(month)-\(day)", format: "%F").map {
+            Int($0.milliseconds / 86_400_000)
+        }
     }
 }

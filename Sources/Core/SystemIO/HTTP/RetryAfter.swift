@@ -11,7 +11,7 @@ public enum RetryAfter {
         if words.count == 1, words[0].utf8.allSatisfy({ (0x30...0x39).contains($0) }) {
             return .seconds(min(Int64(words[0]) ?? .max, secondsMaximum))
         }
-        guard let time = HTTPDate.time(value) else { return nil }
+        guard let time = WallTime(httpDate: value) else { return nil }
         return .milliseconds(
             min(max(0, time.milliseconds - now.milliseconds), secondsMaximum * 1_000))
     }
