@@ -133,7 +133,7 @@ class Continuing(unittest.TestCase):
                 talk[1] = f"02 Pim: {text}"
                 self.assertEqual(self.bring(title, talk)["counts"]["messages"]["stored"], 0)
 
-    def test_a_chat_that_an_earlier_release_has_garbled_goes_on(self):
+    def test_the_encoding_of_a_zip_file_applies_only_to_its_names(self):
         def bring_zip(lines):
             path = self.cluster.folder / "packed.zip"
             with zipfile.ZipFile(path, "w") as packed:
@@ -144,9 +144,5 @@ class Continuing(unittest.TestCase):
             return counts["chats"]["stored"], counts["messages"]["stored"]
 
         talk = ["01 Юля: да", "02 Глеб: нет", "03 Юля: жаль"]
-        # In a folder the option still applies to every text, as it did in a zip file.
-        self.bring("Хор", talk[:2], "--encoding", "CP866")
-        self.assertEqual(bring_zip(talk), (0, 1))
-        self.setUp()
         self.assertEqual([bring_zip(talk[:2]), bring_zip(talk)], [(1, 2), (0, 1)])
         self.assertEqual(self.texts("Юля"), [["да", "нет", "жаль"]])

@@ -19,10 +19,8 @@ public struct ServiceAccount: Sendable {
     let audience: String
 
     public init(file: Bytes) throws(Failure) {
-        // Editors on Windows begin a file with a byte order mark.
-        let start = file.array.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
         let advice = "use the key file of a service account"
-        guard let value = JSONValue(document: file.suffix(from: start)) else {
+        guard let value = JSONValue(document: file) else {
             throw Failure(text: "is not JSON: \(advice)")
         }
         guard value["project_info"] == nil else {

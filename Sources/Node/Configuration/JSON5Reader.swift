@@ -1,3 +1,6 @@
+import Base
+import SystemIO
+
 /// Parses JSON5 and keeps the line of each value, so that errors can name it.
 ///
 /// Accesses no file. Any input leads to a value or an error.
@@ -12,10 +15,10 @@ public struct JSON5Reader {
     private init(_ bytes: [UInt8]) { scanner = JSON5Scanner(bytes) }
 
     public static func read(_ bytes: [UInt8]) throws(JSON5Failure) -> LocatedValue {
-        guard String(validating: bytes, as: UTF8.self) != nil else {
-            throw JSON5Failure(line: 1, message: "the file is not UTF-8")
-        }
-        var reader = JSON5Reader(bytes)
+        var reader: JSON5Reader
+        do throws(TextFile.Failure) {
+            reader = JSON5Reader(try TextFile.utf8(Bytes(bytes)).array)
+        } catch { throw JSON5Failure(line: error.line, message: "the file \(error.cause)") }
         try reader.scanner.skipSpace()
         let value = try reader.value()
         try reader.scanner.skipSpace()

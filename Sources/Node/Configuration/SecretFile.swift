@@ -1,11 +1,11 @@
 import Base
 import Settings
+import SystemIO
 
 /// One file of the secret directory. It accepts the encodings and line endings with which editors
 /// and shells save files.
 struct SecretFile {
     private static let bytesMaximum = 65_536
-    private static let byteOrderMark: Unicode.Scalar = "\u{FEFF}"
 
     let path: String
 
@@ -71,7 +71,9 @@ struct SecretFile {
         let bytes = try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
             try FileAccess.read(path, bytesMaximum: Self.bytesMaximum)
         }
-        return String(Self.decode(bytes).unicodeScalars.drop { $0 == Self.byteOrderMark })
+        do throws(TextFile.Failure) {
+            return String(decoding: try TextFile.utf8(Bytes(bytes)).array, as: UTF8.self)
+        } catch { throw failure(error.description) }
     }
 
     /// The lines that are not blank, without the blanks around them.
@@ -115,27 +117,6 @@ struct SecretFile {
         return String(rest)
     }
 
-    /// Decodes UTF-8, UTF-16 or UTF-32. The last two are recognised by their byte-order mark, or by
-    /// the zero bytes of the first character.
-    private static func decode(_ bytes: [UInt8]) -> String {
-        func units<Unit: FixedWidthInteger>(_: Unit.Type) -> [Unit] {
-            let size = Unit.bitWidth / 8
-            let isBigEndian = bytes[0] == 0 || bytes[0] == 0xFE
-            return stride(from: 0, through: bytes.count - size, by: size).map { start in
-                let unit = bytes[start..<start + size].reduce(Unit.zero) { $0 << 8 | Unit($1) }
-                return isBigEndian ? unit : unit.byteSwapped
-            }
-        }
-        guard bytes.count >= 4 else { return String(decoding: bytes, as: UTF8.self) }
-        if bytes[..<2] == [0, 0] || bytes[2..<4] == [0, 0] {
-            return String(decoding: units(UInt32.self), as: UTF32.self)
-        }
-        if bytes[..<2].contains(0) || Set(bytes[..<2]) == [0xFE, 0xFF] {
-            return String(decoding: units(UInt16.self), as: UTF16.self)
-        }
-        return String(decoding: bytes, as: UTF8.self)
-    }
-
     /// Describes what is wrong with the lines, without showing any digit of the secret.
     private static func flaw(of lines: [String]) -> String {
         guard let line = lines.first else { return "it is empty" }
@@ -146,7 +127,6 @@ struct SecretFile {
                 switch scalar {
                 case "\"", "'": "a quotation mark"
                 case " ", "\t": "a blank"
-                case "\0", "\u{FFFD}": "in an unknown encoding: save the file as UTF-8"
                 default: "no such digit"
                 }
             return "character \(index + 1) is \(kind)"

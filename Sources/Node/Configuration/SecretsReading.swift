@@ -151,11 +151,7 @@ struct SecretsReading {
 
     static func password(_ file: SecretFile) throws(SecretsFailure) -> String {
         if let absence = file.absenceOfPassword { throw absence }
-        let line = try onlyLine(of: file, with: "password")
-        guard !line.unicodeScalars.contains(where: { $0 == "\0" || $0 == "\u{FFFD}" }) else {
-            throw file.failure("has an unknown encoding: save it as UTF-8")
-        }
-        return line
+        return try onlyLine(of: file, with: "password")
     }
 
     /// The file's only line, without the blanks around it. `content` names it in failures.
@@ -196,10 +192,6 @@ struct SecretsReading {
                 warnings.append(
                     "\(file.path) has a blank in line \(number) that counts as part of the name or"
                         + " the password")
-            }
-            if line.unicodeScalars.contains("\u{FFFD}") {
-                warnings.append(
-                    "\(file.path) has an unknown encoding in line \(number): save it as UTF-8")
             }
             users.append(
                 CoordinationUser(name: Bytes(String(parts[0])), password: Bytes(String(parts[1]))))

@@ -9,19 +9,21 @@ public enum ExportService: String, CaseIterable, Sendable {
     /// How many bytes at the start of a file are read to detect its service.
     private static let startBytes = 256 << 10
 
-    /// Detects the service, and returns it with the files that have its chats.
+    /// Detects the service, and returns it with the files that have its chats. `unreadable` has the
+    /// texts with zero bytes. They are not refused here, because they may be attachments.
     ///
     /// - Parameter expected: the service that the operator has named with `--from`, if any.
     static func recognize(
         _ files: ExportFiles, expecting expected: ExportService?
-    ) throws(ExportFailure) -> (ExportService, [String]) {
+    ) throws(ExportFailure) -> (ExportService, paths: [String], unreadable: [String]) {
         var found: [(service: ExportService, path: String)] = []
         var (folders, unknownPaths) = (Set<String>(), [String]())
+        var unreadable: [String] = []
         // Skip the folders below a recognized file, unless it is WhatsApp's. They hold files that
         // people have sent, which could be mistaken for exports.
         for path in files.paths.sorted(by: { $0.folderPart.count < $1.folderPart.count })
         where !liesBelow(folders, path) {
-            if let service = try service(of: path, in: files) {
+            if let service = try service(of: path, in: files, &unreadable) {
                 found.append((service, path))
                 guard service != .whatsapp else { continue }
                 folders.insert(service == .discord ? path + "_Files/" : path.folderPart)
@@ -32,8 +34,11 @@ public enum ExportService: String, CaseIterable, Sendable {
         let wanted = found.filter { $0.service == expected ?? $0.service }
         guard let service = wanted.first?.service else {
             guard let expected, let other = found.first?.service else {
+                if found.isEmpty, let path: String = unreadable.first {
+                    throw files.refusalForZeroBytes(in: path)
+                }
                 if let expected, expected != .slack, try isOneText(files) {
-                    return (expected, files.paths)
+                    return (expected, files.paths, [])
                 }
                 throw try refusal(of: files)
             }
@@ -47,7 +52,7 @@ public enum ExportService: String, CaseIterable, Sendable {
         // reader gets it too, so that the import is refused instead of silently leaving it out.
         let places = Set(wanted.map(\.path.folderPart))
         let damaged = unknownPaths.filter { service == .discord && places.contains($0.folderPart) }
-        return (service, wanted.map(\.path) + damaged)
+        return (service, wanted.map(\.path) + damaged, unreadable)
     }
 
     /// Reads the files into `history`. The readers of Slack and Discord take all files in one call.
@@ -77,7 +82,7 @@ public enum ExportService: String, CaseIterable, Sendable {
     }
 
     private static func service(
-        of path: String, in files: ExportFiles
+        of path: String, in files: ExportFiles, _ unreadable: inout [String]
     ) throws(ExportFailure) -> ExportService? {
         if !files.isOneFile {
             // In WhatsApp's export from an iPhone, all files beside `_chat.txt` are attachments.
@@ -86,7 +91,11 @@ public enum ExportService: String, CaseIterable, Sendable {
             if SlackReader.listings.contains(path.lastPathPart) { return .slack }
             guard ["json", "jsonl", "txt"].contains(path.fileEnding) else { return nil }
         }
-        let start = try start(of: path, in: files)
+        guard let text: TextStream = try files.textIfAny(of: path) else {
+            unreadable.append(path)
+            return nil
+        }
+        let start = start(of: text)
         let first = String(start.prefix { !$0.isNewline })
         guard first.hasPrefix("{") else { return WhatsAppStamp(first) == nil ? nil : .whatsapp }
         let keys = topKeys(in: start)
@@ -98,10 +107,8 @@ public enum ExportService: String, CaseIterable, Sendable {
         return isTelegram && !keys.contains("channel_id") ? .telegram : nil
     }
 
-    private static func start(of path: String, in files: ExportFiles) throws(ExportFailure)
-        -> String
-    {
-        try files.text(of: path).unread.withUnsafeBytes {
+    private static func start(of text: TextStream) -> String {
+        text.unread.withUnsafeBytes {
             String(decoding: $0.drop { $0 <= 0x20 }.prefix(startBytes), as: UTF8.self)
         }
     }
@@ -131,13 +138,13 @@ public enum ExportService: String, CaseIterable, Sendable {
     /// service, that service's reader then gives the most precise error.
     private static func isOneText(_ files: ExportFiles) throws(ExportFailure) -> Bool {
         guard files.isOneFile, let path = files.paths.first else { return false }
-        return try !start(of: path, in: files).hasPrefix("<")
+        return try !start(of: files.text(of: path)).hasPrefix("<")
     }
 
     private static func refusal(of files: ExportFiles) throws(ExportFailure) -> ExportFailure {
         var start: String?
         if files.isOneFile, let path = files.paths.first {
-            start = try Self.start(of: path, in: files)
+            start = Self.start(of: try files.text(of: path))
         }
         let endings = Set(files.paths.map(\.fileEnding))
         let cause =

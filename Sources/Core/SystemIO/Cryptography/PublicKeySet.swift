@@ -35,13 +35,16 @@ public struct PublicKeySet: Sendable {
 
     public init(file path: String, using library: Cryptography) throws(CryptographyFailure) {
         let bytes = try Self.read(path)
-        // A file with a brace is JSON. Skip what comes before it, such as an editor's byte-order
-        // mark.
-        if let start = bytes.array.firstIndex(of: UInt8(ascii: "{")) {
-            try self.init(json: bytes.suffix(from: start), using: library)
-        } else {
+        // A file with a brace is JSON.
+        guard bytes.offset(of: UInt8(ascii: "{")) != nil else {
             try self.init(pem: bytes, using: library)
+            return
         }
+        let text: Bytes
+        do throws(TextFile.Failure) {
+            text = try TextFile.utf8(bytes)
+        } catch { throw CryptographyFailure("it \(error)") }
+        try self.init(json: text, using: library)
     }
 
     private init(pem: Bytes, using library: Cryptography) throws(CryptographyFailure) {

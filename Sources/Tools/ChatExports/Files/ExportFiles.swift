@@ -15,21 +15,24 @@ public final class ExportFiles {
     }
 
     private static let filesMaximum = 2_000_000
+    /// UTF-16 has a zero byte in each digit, blank and line end, so this many bytes have one.
+    private static let checkedBytes: Int = 256
 
     /// The export's path as the user gave it, or "standard input".
     let name: String
     /// The paths of the export's files, sorted, and without the `._` files that macOS adds.
     let paths: [String]
     private let place: Place
+    /// The encoding of texts without a byte-order mark.
     private let encoding: String?
-    private var appliesEncodingToUTF8 = false
 
-    /// - Parameter encoding: the encoding of texts without a byte-order mark, and of the names in a
-    ///   zip file. The default is UTF-8.
+    /// - Parameter encoding: the encoding of texts without a byte-order mark; by default UTF-8. In
+    ///   a zip file it is that of the names instead. A tool that zips an export again can change
+    ///   the encoding of the names, but leaves the texts alone.
     public init(_ path: String, encoding: String? = nil) throws(ExportFailure) {
-        self.encoding = encoding
         name = path == "-" ? "standard input" : path
         place = try Self.place(path, named: name, encoding: encoding)
+        self.encoding = if case .zip = place { nil } else { encoding }
         let all: [String] =
             switch place {
             case .alone: [name.lastPathPart]
@@ -38,20 +41,6 @@ public final class ExportFiles {
             }
         paths = all.filter { !$0.lastPathPart.hasPrefix("._") }.sorted()
     }
-
-    /// The same files, but with `encoding` applied even to texts that are valid UTF-8, as earlier
-    /// releases did. That garbles such texts, but reproduces the ids that those releases derived
-    /// from them: see `OldHistory.garbledReading`.
-    init(garbling other: ExportFiles) {
-        (name, paths, place, encoding) = (other.name, other.paths, other.place, other.encoding)
-        appliesEncodingToUTF8 = true
-    }
-
-    /// Whether texts that are valid UTF-8 are read as such despite `encoding`. That holds for a zip
-    /// file whose names are not Unicode, because `encoding` may be meant only for these names: a
-    /// tool that zips an export again can change the encoding of the names, but leaves the texts
-    /// alone.
-    var exemptsUTF8: Bool { encoding != nil && hasLegacyNames && !appliesEncodingToUTF8 }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
 
@@ -63,8 +52,7 @@ public final class ExportFiles {
     /// Advice for the operator if a file does not have the name by which the export refers to it.
     var namesAdvice: String {
         hasLegacyNames
-            ? "The names in this zip file are not Unicode: give their code page, such as"
-                + " --encoding CP866 for Russian or CP932 for Japanese"
+            ? ZipName.advice
             : "If unpacking has changed the name, import the zip file itself, as you got it"
     }
 
@@ -91,16 +79,23 @@ public final class ExportFiles {
     }
 
     func text(of path: String) throws(ExportFailure) -> TextStream {
-        let isUnicode = exemptsUTF8 ? try isUTF8(path) : false
-        return try TextStream(try content(of: path), encoding: isUnicode ? nil : encoding)
+        guard let text: TextStream = try textIfAny(of: path) else {
+            throw refusalForZeroBytes(in: path)
+        }
+        return text
     }
 
-    private func isUTF8(_ path: String) throws(ExportFailure) -> Bool {
-        let (content, transcoder) = (try content(of: path), try Transcoder(from: "UTF-8"))
-        while let piece = try content.next() {
-            guard transcoder.convert(piece).text != nil else { return false }
-        }
-        return transcoder.unfinished.isEmpty
+    /// Nil if the file has a zero byte near its start. Further on, one may be part of a message.
+    func textIfAny(of path: String) throws(ExportFailure) -> TextStream? {
+        let text: TextStream = try TextStream(try content(of: path), encoding: encoding)
+        let start: Bytes = text.unread.slice(0..<min(Self.checkedBytes, text.unread.count))
+        return start.offset(of: 0) == nil ? text : nil
+    }
+
+    func refusalForZeroBytes(in path: String) -> ExportFailure {
+        ExportFailure(
+            "\(isOneFile ? name : "\(name)/\(path)") \(TextFile.zeroBytes), or name its encoding,"
+                + " such as --encoding UTF-16LE\(TextStream.zipAdvice)")
     }
 
     private static func place(

@@ -1,4 +1,5 @@
 import Base
+import SystemIO
 
 /// The list of files at the end of a zip file, called its central directory.
 ///
@@ -33,8 +34,11 @@ struct ZipDirectory {
         // A short name in a code page can be valid UTF-8 by chance. So if any name is not Unicode,
         // `encoding` applies to all names that are not marked as Unicode.
         hasLegacyNames = records.contains(where: \.name.isLegacy)
+        let transcoder: Transcoder? = try encoding.map(Transcoder.named)
         for record in records {
-            let path = try path(try record.name.text(in: hasLegacyNames ? encoding : nil))
+            guard let text: String = record.name.text(with: hasLegacyNames ? transcoder : nil)
+            else { throw refusal(ZipName.advice) }
+            let path = try path(text)
             if let path, let entry = record.entry { entries[path] = entry }
         }
     }

@@ -4,6 +4,9 @@ import SystemIO
 /// The name of a file in a zip file. Windows writes it in its local code page, and does not say in
 /// which. Source: PKWARE's APPNOTE.TXT §4.4.4 and §4.6.9.
 struct ZipName {
+    static let advice: String =
+        "The names in this zip file are not Unicode: give their code page, such as"
+        + " --encoding CP850 for Western Europe, CP866 for Russian or CP932 for Japanese"
     private static let unicodeFlag = 1 << 11
     /// The id of the extra field that has a UTF-8 copy of the name. It consists of a version byte
     /// (1), the CRC-32 of the ordinary name, and the text.
@@ -28,13 +31,11 @@ struct ZipName {
         if checksum == field.number(at: 1, 4) { certainText = text }
     }
 
-    /// Decodes the name with `encoding`. If that is nil or fails, it tries UTF-8, and then CP437.
-    func text(in encoding: String?) throws(ExportFailure) -> String {
+    /// Decodes the name with `transcoder`, or else as UTF-8. Nil if it is not in that encoding.
+    func text(with transcoder: Transcoder?) -> String? {
         if let certainText { return certainText }
-        if let encoding, let text = try Transcoder(from: encoding).convert(bytes).text {
-            return text
-        }
-        if let text = bytes.text { return text }
-        return try Transcoder(from: "CP437").convert(bytes).text ?? ""
+        guard let transcoder else { return bytes.text }
+        let text: String? = transcoder.convert(bytes).text
+        return transcoder.unfinished.isEmpty ? text : nil
     }
 }

@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import SystemIO
 
 /// The people, chats and entries of another messenger's export, in one form for all services. The
 /// service's *reader*, which parses its export, fills it. An *external* id is the id of a person or
@@ -36,10 +37,14 @@ public final class OldHistory {
     /// Reads the whole export.
     public init(_ files: ExportFiles, _ options: ExportOptions) throws(ExportFailure) {
         (self.files, self.options, spool) = (files, options, try EntrySpool())
-        let (service, paths) = try ExportService.recognize(files, expecting: options.service)
+        let (service, paths, unreadable) = try ExportService.recognize(
+            files, expecting: options.service)
         self.service = service
         try service.read(paths, into: self)
         usedPaths.formUnion(paths)
+        for path in unreadable where !usedPaths.contains(path) {
+            warnings.append("\(files.name)/\(path) is left out, because it \(TextFile.zeroBytes)")
+        }
         try settle()
         leaveOutUnsafeAddresses()
         warnOfUnreadableChats()
@@ -80,19 +85,6 @@ public final class OldHistory {
             warnings.append(
                 "\(person.origin): the e-mail address of \(person.external) has a control"
                     + " character, and is left out")
-        }
-    }
-
-    /// The export as earlier releases read it. They applied `--encoding` even to UTF-8 texts, which
-    /// garbled them, and with them the ids that are derived from texts. A repeated import needs
-    /// those ids to recognize what is stored. Nil if the ids cannot differ.
-    public func garbledReading() -> OldHistory? {
-        guard files.exemptsUTF8, service == .whatsapp || service == .lines else { return nil }
-        do throws(ExportFailure) {
-            return try OldHistory(ExportFiles(garbling: files), options)
-        } catch {
-            // Earlier releases refused the export for the same reason, and so stored nothing of it.
-            return nil
         }
     }
 

@@ -1,10 +1,12 @@
 import Base
+import SystemIO
 
 /// Reads a text file of any size piece by piece, as UTF-8 and without its byte-order mark.
 struct TextStream {
     static let notUTF8 =
         "the text is not UTF-8. Save it as UTF-8, or name its encoding, such as"
-        + " --encoding windows-1252"
+        + " --encoding windows-1252\(zipAdvice)"
+    static let zipAdvice: String = " (unpack a zip file first)"
     private static let unreadBytesMaximum = 16 << 20
 
     /// The bytes that were read from the file, and have not been taken yet.
@@ -20,32 +22,17 @@ struct TextStream {
         self.content = content
         origin = Origin(file: content.name, line: 1)
         unread = try content.next() ?? Bytes()
-        let byteOrderMark = 0xBF_BBEF
-        if unread.number(at: 0, 3) != byteOrderMark,
-            let name = Self.wideEncoding(of: unread) ?? encoding
-        {
-            let transcoder = try Transcoder(from: name)
+        if let name: String = TextFile.markedEncoding(of: unread) ?? encoding, name != "UTF-8" {
+            let transcoder = try Transcoder.named(name)
             (self.transcoder, unread) = (transcoder, transcoder.convert(unread))
         }
-        while unread.number(at: 0, 3) == byteOrderMark { unread = unread.suffix(from: 3) }
+        unread = TextFile.withoutMark(unread)
     }
 
     /// Reads one long line from the temporary file that `nextLine(ifLongerThan:)` has returned.
     init(line file: DiskFile, at origin: Origin) throws(ExportFailure) {
         try self.init(FileContent(file, named: origin.file), encoding: nil)
         (self.origin, line) = (origin, origin.line)
-    }
-
-    /// Recognizes UTF-16 and UTF-32 by the byte-order mark, or by the first character's zero bytes.
-    private static func wideEncoding(of start: Bytes) -> String? {
-        guard start.count >= 4 else { return nil }
-        return switch (start[0], start[1], start[2], start[3]) {
-        case (0, 0, _, _): "UTF-32BE"
-        case (_, _, 0, 0): "UTF-32LE"
-        case (0xFF, 0xFE, _, _), (_, 0, _, _): "UTF-16LE"
-        case (0xFE, 0xFF, _, _), (0, _, _, _): "UTF-16BE"
-        default: nil
-        }
     }
 
     /// Adds a piece to `unread`. Returns false at the end of the file.
@@ -128,5 +115,14 @@ struct TextStream {
             return value
         }
         return nil
+    }
+}
+
+extension Transcoder {
+    static func named(_ encoding: String) throws(ExportFailure) -> Transcoder {
+        guard let transcoder: Transcoder = Transcoder(from: encoding) else {
+            throw ExportFailure("the encoding \(encoding) is not known; iconv --list names all")
+        }
+        return transcoder
     }
 }

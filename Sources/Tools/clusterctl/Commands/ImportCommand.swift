@@ -57,7 +57,7 @@ struct ImportCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let progress = ProgressLines()
-        var history = try read(progress)
+        let history = try read(progress)
         for warning in history.warnings { console.writeError(warning) }
         guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
         guard chat == nil || history.chats.map({ $0.isOf(.whatsapp) }) == [true] else {
@@ -66,9 +66,6 @@ struct ImportCommand: Command {
         var limits = ImportLimits()
         let cluster = try connect(options, &limits, progress, &console)
         defer { cluster?.revokeKey(&console) }
-        // If an earlier release has imported this export with garbled texts, read it in the same
-        // way, so that nothing is stored twice.
-        if let cluster { history = try GarbledImport.reading(of: history, for: cluster, &console) }
         try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
         // A cluster with the setting `accounts.strict` would refuse invalid e-mail addresses.

@@ -79,7 +79,7 @@ struct ErasureFile {
     {
         if let (bucket, key) = try object(at: path, buckets) {
             guard let bytes = try bucket.read(key) else { return nil }
-            return try decode(utf8(bytes.array), from: path)
+            return try decode(bytes, from: path)
         }
         var bytes: Bytes?
         do throws(SystemCallFailure) {
@@ -90,26 +90,16 @@ struct ErasureFile {
             return nil
         }
         guard let bytes else { throw .bad("\(path) is over 1 GiB, too large for an erasure list") }
-        return try decode(utf8(bytes.array), from: path)
-    }
-
-    /// Converts a file to UTF-8 without a byte-order mark. The first character is ASCII, so a zero
-    /// byte beside it shows UTF-16.
-    private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
-        guard bytes.count >= 2 else { return bytes }
-        let isBigEndian = bytes[0] == 0 || bytes.starts(with: [0xFE, 0xFF])
-        guard isBigEndian || bytes[1] == 0 || bytes.starts(with: [0xFF, 0xFE]) else { return bytes }
-        let units = stride(from: 0, to: bytes.count - 1, by: 2).map { offset in
-            let unit = UInt16(bytes[offset]) << 8 | UInt16(bytes[offset + 1])
-            return isBigEndian ? unit : unit.byteSwapped
-        }
-        return Array(String(decoding: units.drop { $0 == 0xFEFF }, as: UTF16.self).utf8)
+        return try decode(bytes, from: path)
     }
 
     private static func decode(
-        _ text: [UInt8], from path: String
+        _ bytes: Bytes, from path: String
     ) throws(ControlFailure) -> ErasureFile {
+        let text: [UInt8]
+        do throws(TextFile.Failure) {
+            text = try TextFile.utf8(bytes).array
+        } catch { throw .bad("\(path), line \(error.line): the file \(error.cause)") }
         var (head, checksum): (ErasureFile?, String?) = (nil, nil)
         var erasures: [Erasure] = []
         let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)

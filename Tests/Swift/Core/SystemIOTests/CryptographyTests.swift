@@ -99,6 +99,7 @@ struct CryptographyTests {
             "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n"
         let forms: [[UInt8]] = [
             plain, [0xEF, 0xBB, 0xBF] + plain, plain.flatMap { $0 == 10 ? [13, 10] : [$0] },
+            [0xFF, 0xFE] + plain.flatMap { [$0, 0] }, Array("Zo".utf8) + [0xEB, 10] + plain,
             plain.filter { $0 != 10 }, Array((parameters + SampleKeys.p256InSEC1).utf8),
         ]
         let point = try bytes("04", SampleKeys.p256Coordinates)

@@ -56,9 +56,4 @@ struct WebTokenTests {
         }
         #expect(failure?.text.contains(words) == true)
     }
-
-    @Test func anAccountMayBeginWithAByteOrderMark() throws {
-        let file = [0xEF, 0xBB, 0xBF] + JSONValue.object(Samples.accountFile).encoded().array
-        #expect(try ServiceAccount(file: Bytes(file)).privateKey == "PEM")
-    }
 }

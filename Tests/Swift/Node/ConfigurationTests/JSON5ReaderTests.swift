@@ -30,4 +30,17 @@ struct JSON5ReaderTests {
         }
         #expect(failure?.problems.contains { $0.message == "further unknown keys: 1980" } == true)
     }
+
+    @Test func `reads a file as Windows saves it, or names its encoding and line`() throws {
+        let text = "{\r\n  a: 'Zoë' }\r\n"
+        let wide = ("\u{FEFF}" + text).utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+        #expect(try JSON5Reader.read(wide) == read(text))
+        #expect(try read("\u{FEFF}" + text) == read(text))
+        for (bytes, line, cause) in [
+            (Array(wide.dropFirst(2)), 1, "UTF-16"), (text.utf16.map { UInt8($0) }, 2, "1252"),
+        ] {
+            let failure = #expect(throws: JSON5Failure.self) { try JSON5Reader.read(bytes) }
+            #expect(failure?.line == line && failure?.message.contains(cause) == true)
+        }
+    }
 }

@@ -40,10 +40,10 @@ final class SecretFileTests {
         arguments: [
             String.Encoding.utf8, .utf16LittleEndian, .utf16BigEndian, .utf32LittleEndian,
             .utf32BigEndian,
-        ], ["#\r\n", "\u{FEFF}#", "\u{FEFF}# \t\r\n \r\n", " #\u{A0}\r\u{1A}"])
+        ], ["#", "# \t\r\n \r\n", " #\u{A0}\r\u{1A}"])
     func saved(encoding: String.Encoding, form: String) throws {
         let key = newKey()
-        try write("admin", form.replacing("#", with: key.uppercased()), as: encoding)
+        try write("admin", "\u{FEFF}" + form.replacing("#", with: key.uppercased()), as: encoding)
         try write("coordination-super", "\u{FEFF}zoë:abc= \r\n", as: encoding)
         try write("coordination-users", "\u{FEFF}anna: grün \r\n\r\nben:x", as: encoding)
         let secrets = try Secrets.load(folder)
@@ -63,6 +63,22 @@ final class SecretFileTests {
         try write("tokens", form.replacing("#", with: newKey()))
         let failure = #expect(throws: SecretsFailure.self) { try Secrets.load(folder) }
         #expect(failure?.message.hasSuffix(cause) == true)
+    }
+
+    @Test(arguments: [
+        (String.Encoding.utf16LittleEndian, "without a byte-order mark"),
+        (.isoLatin1, "Windows-1252: save it as UTF-8 (line 2)"),
+    ])
+    func `in another encoding are refused after their mode`(
+        encoding: String.Encoding, cause: String
+    ) throws {
+        func refusal() -> String {
+            #expect(throws: SecretsFailure.self) { try Secrets.load(folder) }?.message ?? ""
+        }
+        try write("coordination-users", "ben:x\r\nanna:grün", as: encoding)
+        #expect(refusal().contains(cause))
+        chmod(folder + "/coordination-users", 0o644)
+        #expect(refusal().hasPrefix("is accessible to others"))
     }
 
     @Test("may be read by the group, but not changed")

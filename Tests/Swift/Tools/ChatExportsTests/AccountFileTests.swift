@@ -71,6 +71,21 @@ struct AccountFileTests {
         #expect(try accounts(bytes, encoding: "windows-1252") == [["zoe", "Zoë", nil, nil, nil]])
     }
 
+    @Test func `in UTF-16 needs a byte-order mark, or the encoding's name`() throws {
+        let wide = "full name\tname\r\nЮля\tjulia".utf16.flatMap {
+            [UInt8($0 & 255), UInt8($0 >> 8)]
+        }
+        let expected = [["julia", "Юля", nil, nil, nil]]
+        #expect(try accounts(Bytes([0xFF, 0xFE] + wide)) == expected)
+        #expect(try accounts(Bytes(wide), encoding: "UTF-16LE") == expected)
+        for encoding in [nil, "windows-1252"] {
+            let failure = #expect(throws: ExportFailure.self) {
+                try accounts(Bytes(wide), encoding: encoding)
+            }
+            #expect(failure?.description.contains("without a byte-order mark") == true)
+        }
+    }
+
     @Test(
         "has a hash that can never log in refused by its method",
         arguments: [

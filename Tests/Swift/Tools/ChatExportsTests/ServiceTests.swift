@@ -132,6 +132,36 @@ struct ServiceTests {
         #expect(sample.history.tally[.reactions].leftOutCount == 3)
     }
 
+    @Test(arguments: [
+        ("2024-02-29T00:00:00Z", Int64(0)), ("2024-02-29 01:30:00.5+01:30", 500),
+        ("2024-02-28T23:00:00.0579999-0100", 57), ("2024-02-29T02:00:01.+02", 1_000),
+        ("2024-02-28T23:59:60.999Z", 999), ("2023-02-29T00:00:00Z", nil),
+        ("2024-02-29T24:00:00Z", nil), ("2024-02-29T00:00:00", nil), ("2024-02-29T00:00:00 h", nil),
+    ])
+    func `a time keeps its milliseconds, which are part of ids`(text: String, after: Int64?) throws
+    {
+        let json = """
+            {"guild":{"id":"1"},"channel":{"id":"2","name":"a"},"messages":[{"id":"3",
+            "type":"Default","timestamp":"\(text)","content":"b","author":{"id":"4","name":"c"}}]}
+            """
+        guard let after else {
+            #expect(Sample.refusal(["a.json": Bytes(json)]).contains("timestamp: must be a time"))
+            return
+        }
+        let entries = try Sample(["a.json": Bytes(json)]).entries
+        #expect(entries.map(\.time) == [1_709_164_800_000 + after])
+    }
+
+    @Test func `a text in UTF-16 without a mark is refused, or left out with a warning`() throws {
+        let chat = "19/03/2024, 18:01 - Oda: hi\n"
+        let wide = Bytes(chat.utf8.flatMap { [$0, 0] })
+        #expect(Sample.refusal(["a.txt": wide]).contains("--encoding UTF-16LE"))
+        #expect(Sample.refusal(["a.txt": wide, "b.jpg": "b"]).contains("a.txt has zero bytes"))
+        let sample = try Sample(["a.txt": wide, "b.txt": Bytes(chat)])
+        #expect(sample.texts == ["hi"])
+        #expect(sample.history.warnings.contains { $0.contains("a.txt is left out, because it") })
+    }
+
     @Test func `values and characters may lie across the pieces of a file`() throws {
         let text = String(repeating: "😀\"]", count: 1_000)
         let messages = (0..<110).map { number -> JSONValue in

@@ -1,15 +1,16 @@
-import Base
+public import Base
 import Glibc
 
 /// Turns the pieces of a text into UTF-8, with iconv(3).
-final class Transcoder {
+public final class Transcoder {
     private let handle: iconv_t
     /// The beginning of a character at the end of the last piece.
-    private(set) var unfinished: [UInt8] = []
+    public private(set) var unfinished: [UInt8] = []
 
-    init(from encoding: String) throws(ExportFailure) {
+    /// Nil if the system does not know the encoding.
+    public init?(from encoding: String) {
         guard let handle = iconv_open("UTF-8", encoding), Int(bitPattern: handle) != -1 else {
-            throw ExportFailure("the encoding \(encoding) is not known; iconv --list names all")
+            return nil
         }
         self.handle = handle
     }
@@ -18,7 +19,7 @@ final class Transcoder {
 
     /// Converts the next piece. After an invalid byte, the result ends with a byte that is invalid
     /// in UTF-8, so the caller refuses that line.
-    func convert(_ piece: Bytes) -> Bytes {
+    public func convert(_ piece: Bytes) -> Bytes {
         var input = unfinished + piece.array
         var output = [UInt8](repeating: 0, count: 4 * input.count + 16)
         var (inputLeft, outputLeft) = (input.count, output.count)
