@@ -10,7 +10,7 @@ extension WallTime {
     public init?(_ text: String, format: String) {
         var parts: tm = tm()
         let isWhole: Bool = text.withCString {
-            strptime($0, format, &parts).map(UnsafePointer.init) == $0 + text.utf8.count
+            UnsafePointer(strptime($0, format, &parts)) == $0 + text.utf8.count
         }
         // `timegm` turns 30 February into a day of March. A leap second could change the day too,
         // so the seconds are added afterwards.
