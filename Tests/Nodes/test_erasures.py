@@ -116,9 +116,8 @@ class Erasures(unittest.TestCase):
 
     def test_a_file_may_be_saved_again_but_not_changed(self):
         text, copy = self.file.read_text(), self.old.folder / "edited"
-        windows = text.replace("\n", "\r\n")
-        for encoding in ["utf-8", "utf-16-le", "utf-16-be"]:
-            copy.write_bytes(f"\ufeff{windows}".encode(encoding))
+        for encoding, end in [("utf-8", "\r\n"), ("utf-16-le", "\r\n"), ("utf-16-be", "\r")]:
+            copy.write_bytes(("\ufeff" + text.replace("\n", end)).encode(encoding))
             self.assertEqual(self.apply(self.old, copy), (0, {"unchanged": 7}), encoding)
         lines = text.splitlines(keepends=True)
         for changed, complaint in [
@@ -130,6 +129,7 @@ class Erasures(unittest.TestCase):
             (text + lines[1], "line 10: text after the checksum"),
             ("".join(lines[1:]), "line 1: this is no file of"),
             (text[:30], "line 1: "),
+            (f"\r\n\r[\n{text}]", "line 3: each line must be a JSON object"),
             (text.encode("utf-16-le").decode(), "without a byte-order mark"),
         ]:
             copy.write_text(changed)

@@ -154,6 +154,12 @@ public enum ExportService: String, CaseIterable, Sendable {
                 "is made of web pages: export again, and choose the format JSON"
             } else if start == nil, endings.contains("zip") {
                 "has zip files in it: import each of them"
+            } else if let start, ["#", "//", "/*", "```"].contains(where: start.hasPrefix) {
+                "begins with a comment or a fence of Markdown, which no export has: remove them"
+            } else if let start, start.hasPrefix("["),
+                topKeys(in: String(start.drop { $0 != "{" })).contains("kind")
+            {
+                "is a JSON array: put each object on a line of its own, as jq -c '.[]' does"
             } else if start?.hasPrefix("[") == true, endings == ["json"] {
                 "may be one file of Slack's export: name the whole zip file or folder"
             } else {

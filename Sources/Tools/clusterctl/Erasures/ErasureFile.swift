@@ -102,11 +102,16 @@ struct ErasureFile {
         } catch { throw .bad("\(path), line \(error.line): the file \(error.cause)") }
         var (head, checksum): (ErasureFile?, String?) = (nil, nil)
         var erasures: [Erasure] = []
-        let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let lines = text.split { $0 == 0x0A || $0 == 0x0D }
         // Skip the lines that have only spaces and control characters.
-        for (index, line) in lines.enumerated() where line.contains(where: { $0 > 0x20 }) {
+        for line in lines where line.contains(where: { $0 > 0x20 }) {
             do {
                 guard checksum == nil else { throw ControlFailure.bad("text after the checksum") }
+                guard line.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") else {
+                    throw ControlFailure.bad(
+                        "each line must be a JSON object: remove comments, fences or an array's"
+                            + " brackets")
+                }
                 let value = try JSONValue.parse(Bytes(Array(line)))
                 if head == nil {
                     head = try decode(head: value)
@@ -118,7 +123,11 @@ struct ErasureFile {
             } catch {
                 let cause = (error as? ControlFailure)?.message ?? "\(error)"
                 let what = error is JSONFailure ? "JSON: \(cause)" : cause
-                throw .bad("\(path), line \(index + 1): \(what)")
+                // CR LF is one line end.
+                let lineEnds: Int = (0..<line.startIndex).count {
+                    text[$0] == 0x0A || text[$0] == 0x0D && text[$0 + 1] != 0x0A
+                }
+                throw .bad("\(path), line \(lineEnds + 1): \(what)")
             }
         }
         guard let head else { throw .bad("\(path) is empty") }

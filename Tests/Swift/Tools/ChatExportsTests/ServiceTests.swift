@@ -162,6 +162,15 @@ struct ServiceTests {
         #expect(sample.history.warnings.contains { $0.contains("a.txt is left out, because it") })
     }
 
+    @Test(arguments: [
+        ("[\n %]", "is a JSON array"), ("// people\n%", "begins with a comment"),
+        ("```json\n%\n```", "a fence of Markdown"),
+    ])
+    func `lines in a wrapping are refused with its name`(form: String, cause: String) {
+        let text = form.replacing("%", with: #"{"kind":"user","external":"a"}"#)
+        #expect(Sample.refusal(["a.json": Bytes(text)]).contains(cause))
+    }
+
     @Test func `values and characters may lie across the pieces of a file`() throws {
         let text = String(repeating: "😀\"]", count: 1_000)
         let messages = (0..<110).map { number -> JSONValue in
