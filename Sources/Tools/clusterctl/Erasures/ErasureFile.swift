@@ -79,7 +79,7 @@ struct ErasureFile {
     {
         if let (bucket, key) = try object(at: path, buckets) {
             guard let bytes = try bucket.read(key) else { return nil }
-            return try decode(utf8(bytes.array), from: path)
+            return try decode(bytes, from: path)
         }
         var bytes: Bytes?
         do throws(SystemCallFailure) {
@@ -90,33 +90,28 @@ struct ErasureFile {
             return nil
         }
         guard let bytes else { throw .bad("\(path) is over 1 GiB, too large for an erasure list") }
-        return try decode(utf8(bytes.array), from: path)
-    }
-
-    /// Converts a file to UTF-8 without a byte-order mark. The first character is ASCII, so a zero
-    /// byte beside it shows UTF-16.
-    private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
-        guard bytes.count >= 2 else { return bytes }
-        let isBigEndian = bytes[0] == 0 || bytes.starts(with: [0xFE, 0xFF])
-        guard isBigEndian || bytes[1] == 0 || bytes.starts(with: [0xFF, 0xFE]) else { return bytes }
-        let units = stride(from: 0, to: bytes.count - 1, by: 2).map { offset in
-            let unit = UInt16(bytes[offset]) << 8 | UInt16(bytes[offset + 1])
-            return isBigEndian ? unit : unit.byteSwapped
-        }
-        return Array(String(decoding: units.drop { $0 == 0xFEFF }, as: UTF16.self).utf8)
+        return try decode(bytes, from: path)
     }
 
     private static func decode(
-        _ text: [UInt8], from path: String
+        _ bytes: Bytes, from path: String
     ) throws(ControlFailure) -> ErasureFile {
+        let text: [UInt8]
+        do throws(TextFile.Failure) {
+            text = try TextFile.utf8(bytes).array
+        } catch { throw .bad("\(path), line \(error.line): the file \(error.cause)") }
         var (head, checksum): (ErasureFile?, String?) = (nil, nil)
         var erasures: [Erasure] = []
-        let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let lines = text.split { $0 == 0x0A || $0 == 0x0D }
         // Skip the lines that have only spaces and control characters.
-        for (index, line) in lines.enumerated() where line.contains(where: { $0 > 0x20 }) {
+        for line in lines where line.contains(where: { $0 > 0x20 }) {
             do {
                 guard checksum == nil else { throw ControlFailure.bad("text after the checksum") }
+                guard line.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") else {
+                    throw ControlFailure.bad(
+                        "each line must be a JSON object: remove comments, fences or an array's"
+                            + " brackets")
+                }
                 let value = try JSONValue.parse(Bytes(Array(line)))
                 if head == nil {
                     head = try decode(head: value)
@@ -128,7 +123,11 @@ struct ErasureFile {
             } catch {
                 let cause = (error as? ControlFailure)?.message ?? "\(error)"
                 let what = error is JSONFailure ? "JSON: \(cause)" : cause
-                throw .bad("\(path), line \(index + 1): \(what)")
+                // CR LF is one line end.
+                let lineEnds: Int = (0..<line.startIndex).count {
+                    text[$0] == 0x0A || text[$0] == 0x0D && text[$0 + 1] != 0x0A
+                }
+                throw .bad("\(path), line \(lineEnds + 1): \(what)")
             }
         }
         guard let head else { throw .bad("\(path) is empty") }
