@@ -109,11 +109,10 @@ class TLS(unittest.TestCase):
         with Cluster(required=["admin", "peer"]) as cluster:
             texts = {name: (cluster.folder / name).read_text() for name in FILES}
             for encoding, end in [
-                ("utf-8", "\r\n"), ("utf-16-be", "\r"), ("utf-8", " "), ("utf-16-le", " \r\n\t")
+                ("utf-8-sig", "\r\n"), ("utf-16-be", "\r"), ("utf-8", " "), ("utf-16", " \r\n\t")
             ]:
                 for name, text in texts.items():
-                    saved = "\ufeff" + text.replace("\n", end)
-                    (cluster.folder / name).write_bytes(saved.encode(encoding))
+                    (cluster.folder / name).write_bytes(text.replace("\n", end).encode(encoding))
                 checked = check(cluster)
                 self.assertEqual((checked.returncode, checked.stderr), (0, ""), encoding)
             cluster.start()
@@ -125,8 +124,6 @@ class TLS(unittest.TestCase):
             lock = ["openssl", "pkey", "-in", key, "-aes256", "-passout", "pass:word"]
             for file, content, cause in [
                 (pem, ssl.PEM_cert_to_DER_cert(text), "DER"),
-                (pem, text.encode("utf-16-le"), "without a byte-order mark"),
-                (pem, text.encode("utf-16") + text.encode(), "joins UTF-16LE and ASCII"),
                 (pem, text[:200].encode(), "cut off"),
                 (pem, (text[:100] + text[140:]).encode(), "damaged"),
                 (pem, text.replace("\n", "\\n").encode(), "in place of line ends"),

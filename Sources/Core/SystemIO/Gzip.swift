@@ -28,7 +28,8 @@ public struct Gzip: Sendable {
         let stream: Stream = .allocate(capacity: Word.count)
         stream.initialize(repeating: 0, count: Word.count)
         defer { stream.deallocate() }
-        // These are zlib's defaults, but 16 is added to the window's 15 bits for a gzip header.
+        // The level, method, window, memory level and strategy are zlib's defaults, but 16 is added
+        // to the window's 15 bits for a gzip header.
         let streamBytes: Int32 = Int32(Word.count * MemoryLayout<UInt>.size)
         var status: Int32 = begin(stream, 6, 8, 15 + 16, 8, 0, "1", streamBytes)
         invariant(status == 0, "deflateInit2 returned \(status)")

@@ -12,12 +12,13 @@ extension WallTime {
         let isWhole: Bool = text.withCString {
             UnsafePointer(strptime($0, format, &parts)) == $0 + text.utf8.count
         }
+        guard isWhole, parts.tm_sec <= 60 else { return nil }
         // `timegm` turns 30 February into a day of March. A leap second could change the day too,
         // so the seconds are added afterwards.
         let (day, seconds): (Int32, Int) = (parts.tm_mday, Int(parts.tm_sec) - parts.tm_gmtoff)
         parts.tm_sec = 0
         let minute: Int = timegm(&parts)
-        guard isWhole, parts.tm_mday == day else { return nil }
+        guard parts.tm_mday == day else { return nil }
         self.init(milliseconds: Int64(minute + seconds) * 1_000)
     }
 

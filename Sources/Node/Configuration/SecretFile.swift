@@ -2,8 +2,7 @@ import Base
 import Settings
 import SystemIO
 
-/// One file of the secret directory. It accepts the encodings and line endings with which editors
-/// and shells save files.
+/// One file of the secret directory. `TextFile` decodes it, and it may have any line endings.
 struct SecretFile {
     private static let bytesMaximum = 65_536
 

@@ -34,7 +34,8 @@ public enum ExportService: String, CaseIterable, Sendable {
         let wanted = found.filter { $0.service == expected ?? $0.service }
         guard let service = wanted.first?.service else {
             guard let expected, let other = found.first?.service else {
-                if found.isEmpty, let path: String = unreadable.first {
+                let hasPages: Bool = files.paths.contains { $0.fileEnding == "html" }
+                if found.isEmpty, !hasPages, let path: String = unreadable.first {
                     throw files.refusalForZeroBytes(in: path)
                 }
                 if let expected, expected != .slack, try isOneText(files) {

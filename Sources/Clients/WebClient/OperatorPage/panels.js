@@ -93,7 +93,7 @@ function row(tone, title, ...cells) {
     element("th", "", ...[title].flat()), ...cells.map((cell) => element("td", "", cell)));
 }
 
-/** Nodes that are drained or leave, then what groups wait for. Older nodes send no roster. */
+/** Nodes that are drained or leave, then what groups wait for. */
 export function changeRows({ nodes = [], groups = [] } = {}) {
   const ofGroups = new Set(groups.flatMap((group) => group.waits_for));
   return [

@@ -28,10 +28,10 @@ export async function findAccounts(read, text, { limit, before }) {
   let next = before;
   for (let count = 0; count < SEARCH_REQUESTS_MAXIMUM && accounts.length < limit; count++) {
     const target = `accounts?search=${wanted}&${pageQuery(limit - accounts.length, next)}`;
-    /** @type {{accounts: Account[], next?: string} | undefined} */
-    const found = await readMore(read, target, accounts);
-    accounts.push(...found?.accounts.filter(({ user }) => !exact.has(user)) ?? []);
-    next = found?.next;
+    /** @type {{accounts: Account[], next?: string}} */
+    const found = await read(target);
+    accounts.push(...found.accounts.filter(({ user }) => !exact.has(user)));
+    next = found.next;
     if (!next) break;
   }
   return { accounts, next };
@@ -46,19 +46,9 @@ export async function findChats(read, text) {
   /** @type {Chat[]} */
   const numbered = id ? await read(`chats?chat=${id}`) : [];
   /** @type {Chat[]} */
-  const named = await readMore(read, `chats?external=${encodeURIComponent(text)}`, numbered) ?? [];
+  const named = await read(`chats?external=${encodeURIComponent(text)}`);
   return [...numbered, ...named.filter(({ chat }) => chat !== numbered[0]?.chat)];
 }
 
 /** @type {(limit: number, before?: string) => string} */
 export const pageQuery = (limit, before) => `limit=${limit}${before ? `&before=${before}` : ""}`;
-
-/**
- * Runs a search that needs a finished upgrade. Its refusal is shown only if nothing was found yet.
- * @type {(read: Read, target: string, found: unknown[]) => Promise<any>}
- */
-function readMore(read, target, found) {
-  return read(target).catch((error) => {
-    if (error.code !== "old_format" || !found.length) throw error;
-  });
-}

@@ -156,7 +156,9 @@ class Client {
     });
     const server = new Requests(link, events);
     const expiry = new Expiry({ events, link, store });
-    const context = { user: account.user, events, store, link, server, expiry };
+    const context = {
+      user: account.user, events, store, link, server, expiry, isDirectoryOff: false,
+    };
     this.#context = context;
     context.marks = new Marks(context);
     context.partials = new PartialAnswers(events, this);

@@ -1,9 +1,9 @@
 import Base
 
-/// The blocks of a file in PEM (RFC 7468).
+/// The blocks of a file in PEM (RFC 7468), however an editor or a shell has saved it.
 ///
-/// PEM is ASCII, and ignores the text between blocks. So the reader drops all other bytes, such as
-/// those of a comment, or the byte-order mark of a file that was appended.
+/// PEM is ASCII. So the reader drops all zero bytes and all bytes that are not ASCII. That handles
+/// UTF-16, byte-order marks, and files that were joined from parts in different encodings.
 struct PEMFile {
     struct Block {
         let label: String
@@ -44,23 +44,12 @@ struct PEMFile {
         guard bytes.count <= Self.bytesMaximum else {
             throw TLSFailure(description: "\(failure): it has over \(Self.bytesMaximum) bytes")
         }
-        let hasDashes: Bool = bytes.indices.contains { bytes[$0...].starts(with: "-----".utf8) }
+        blocks = try Self.blocks(in: bytes.filter { (1..<128).contains($0) }, failure: failure)
         // A file in DER begins with 0x30, the tag of an ASN.1 sequence.
-        if !hasDashes, bytes.first == 0x30 {
+        if blocks.isEmpty, bytes.first == 0x30 {
             throw TLSFailure(
                 description: "\(failure): it is binary (DER or PKCS #12): convert it with openssl")
         }
-        // A block in ASCII after one in UTF-16 would decode to other letters, and be ignored.
-        if hasDashes, let name: String = TextFile.markedEncoding(of: Bytes(bytes)), name != "UTF-8"
-        {
-            throw TLSFailure(
-                description: "\(failure): it joins \(name) and ASCII: save each part as UTF-8")
-        }
-        let text: Bytes
-        do throws(TextFile.Failure) {
-            text = try TextFile.converted(Bytes(bytes))
-        } catch { throw TLSFailure(description: "\(failure): it \(error)") }
-        blocks = try Self.blocks(in: text.array.filter { $0 < 128 }, failure: failure)
     }
 
     private static func blocks(in text: [UInt8], failure: String) throws(TLSFailure) -> [Block] {

@@ -16,7 +16,7 @@ public enum TextFile {
 
     /// The cause of a refusal for zero bytes, which are valid UTF-8 but never meant as text.
     public static let zeroBytes: String =
-        "has zero bytes, like UTF-16 or UTF-32 without a byte-order mark: save it as UTF-8"
+        "has zero bytes, so it is no text, or UTF-16 without a byte-order mark: save it as UTF-8"
 
     /// UTF-32 comes first, because its mark begins like that of UTF-16.
     private static let marks: [(bytes: Bytes, encoding: String)] = [
@@ -30,7 +30,7 @@ public enum TextFile {
         marks.first { file.slice(0..<min($0.bytes.count, file.count)) == $0.bytes }?.encoding
     }
 
-    /// Drops the byte-order mark from UTF-8. A program that took it for text has added a second.
+    /// Drops all leading marks from UTF-8. A program that takes the mark for text adds a second.
     public static func withoutMark(_ text: Bytes) -> Bytes {
         var text: Bytes = text
         while markedEncoding(of: text) == "UTF-8" { text = text.suffix(from: 3) }
@@ -39,21 +39,15 @@ public enum TextFile {
 
     /// The content as valid UTF-8 without a byte-order mark.
     public static func utf8(_ file: Bytes) throws(Failure) -> Bytes {
-        let text: Bytes = try converted(file)
-        guard !UTF8Validator.isValid(text) else { return text }
-        throw failure(
-            "is not UTF-8, but in an encoding such as Windows-1252: save it as UTF-8", in: text
-        ) { !UTF8Validator.isValid(Bytes(Array($0))) }
-    }
-
-    /// Like `utf8`, but it does not check a file that should be UTF-8 already.
-    static func converted(_ file: Bytes) throws(Failure) -> Bytes {
         var text: Bytes = file
         if let encoding: String = markedEncoding(of: file), encoding != "UTF-8" {
             text = try transcoded(file, from: encoding)
         }
-        guard text.offset(of: 0) != nil else { return withoutMark(text) }
-        throw failure(zeroBytes, in: text) { $0.contains(0) }
+        if text.offset(of: 0) != nil { throw failure(zeroBytes, in: text) { $0.contains(0) } }
+        guard !UTF8Validator.isValid(text) else { return withoutMark(text) }
+        throw failure("is not UTF-8, but perhaps Windows-1252: save it as UTF-8", in: text) {
+            !UTF8Validator.isValid(Bytes(Array($0)))
+        }
     }
 
     private static func transcoded(_ file: Bytes, from encoding: String) throws(Failure) -> Bytes {

@@ -34,4 +34,18 @@ public final class Transcoder {
         unfinished = isValid ? input.suffix(inputLeft) : []
         return Bytes(isValid ? output : output + [0xFF])
     }
+
+    /// Ends a text, and returns what is left of it. For a code page with combining marks, such as
+    /// CP1258, iconv holds each letter back until it has seen the next byte.
+    public func finish() -> Bytes {
+        var output: [UInt8] = Array(repeating: 0, count: 16)
+        var outputLeft: Int = output.count
+        let result: Int = output.withUnsafeMutableBytes { target in
+            var to: UnsafeMutablePointer<CChar>? =
+                target.baseAddress?.assumingMemoryBound(to: CChar.self)
+            return iconv(handle, nil, nil, &to, &outputLeft)
+        }
+        invariant(result >= 0, "iconv has held back more than one letter")
+        return Bytes(Array(output.dropLast(outputLeft)))
+    }
 }

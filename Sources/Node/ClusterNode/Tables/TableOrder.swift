@@ -25,6 +25,7 @@ enum TableOrder: Sendable {
         _ tables: ClusterTables, tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
+        // The audit log names the goal, also if this node has not registered its formats yet.
         let goal: ClusterFormat = step == .begin ? .oldestServed : max(status.newest, supported)
         let caller = Caller(connection, .upgrade(goal))
         // A node's registration says which formats it supports. Right after its start, this node

@@ -15,7 +15,7 @@ public final class ExportFiles {
     }
 
     private static let filesMaximum = 2_000_000
-    /// UTF-16 has a zero byte in each digit, blank and line end, so this many bytes have one.
+    /// UTF-16 has a zero byte in each digit, blank and line end, so a text's start contains one.
     private static let checkedBytes: Int = 256
 
     /// The export's path as the user gave it, or "standard input".

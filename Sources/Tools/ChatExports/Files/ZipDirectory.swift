@@ -37,7 +37,11 @@ struct ZipDirectory {
         let transcoder: Transcoder? = try encoding.map(Transcoder.named)
         for record in records {
             guard let text: String = record.name.text(with: hasLegacyNames ? transcoder : nil)
-            else { throw refusal(ZipName.advice) }
+            else {
+                throw refusal(
+                    encoding.map { "The names in this zip file are not in the code page \($0)" }
+                        ?? ZipName.advice)
+            }
             let path = try path(text)
             if let path, let entry = record.entry { entries[path] = entry }
         }

@@ -35,7 +35,7 @@ struct ZipName {
     func text(with transcoder: Transcoder?) -> String? {
         if let certainText { return certainText }
         guard let transcoder else { return bytes.text }
-        let text: String? = transcoder.convert(bytes).text
+        let text: String? = Bytes(transcoder.convert(bytes).array + transcoder.finish().array).text
         return transcoder.unfinished.isEmpty ? text : nil
     }
 }

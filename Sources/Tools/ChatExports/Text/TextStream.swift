@@ -6,7 +6,7 @@ struct TextStream {
     static let notUTF8 =
         "the text is not UTF-8. Save it as UTF-8, or name its encoding, such as"
         + " --encoding windows-1252\(zipAdvice)"
-    static let zipAdvice: String = " (unpack a zip file first)"
+    static let zipAdvice: String = " (if it is in a zip file, unpack that first)"
     private static let unreadBytesMaximum = 16 << 20
 
     /// The bytes that were read from the file, and have not been taken yet.
@@ -44,7 +44,9 @@ struct TextStream {
             guard transcoder?.unfinished.isEmpty != false else {
                 throw origin.failure("the file ends inside a character")
             }
-            return false
+            guard let rest: Bytes = transcoder?.finish(), !rest.isEmpty else { return false }
+            unread = Bytes(unread.array + rest.array)
+            return true
         }
         unread = Bytes(unread.array + (transcoder?.convert(piece) ?? piece).array)
         return true

@@ -6,7 +6,7 @@ import SystemIO
 /// `clusterctl import`
 struct ImportCommand: Command {
     static let encodingOption = CommandDescription.Option(
-        "--encoding", "NAME", help: "of text that is not Unicode, such as windows-1252")
+        "--encoding", "NAME", help: "of texts that are not UTF-8, or of the names in a zip file")
     static let description = CommandDescription(
         path: ["import"], summary: "Imports people, chats and files from another messenger.",
         operands: [.init("FILE", help: "a zip file, a folder, a file, or - for standard input")],

@@ -24,7 +24,7 @@ struct TextFileTests {
     @Test func `in another encoding are refused with the cause and the line`() throws {
         let marked = try saved("\u{FEFF}a\nb", as: .utf16LittleEndian)
         for (file, line, cause) in [
-            (try saved("a\nZoë", as: .isoLatin1), 2, "such as Windows-1252"),
+            (try saved("a\nZoë", as: .isoLatin1), 2, "perhaps Windows-1252"),
             (try saved("Юля\n", as: .utf16LittleEndian), 2, "without a byte-order mark"),
             (try saved("a", as: .utf16BigEndian), 1, "without a byte-order mark"),
             (marked + [0x0A], 2, "is not valid UTF-16LE"),

@@ -48,10 +48,14 @@ struct ZipNameTests {
         #expect(Sample.refusal(renamed).contains("barn/ has messages"))
     }
 
-    /// The second byte of the Japanese character is that of a backslash.
+    /// The second byte of the Japanese character is that of a backslash. For Vietnamese, iconv
+    /// holds the last letter of each name back.
     @Test(
         "follow --encoding, while texts in UTF-8 stay so",
-        arguments: [("дом", russian, "CP866"), ("表", [0x95, 0x5C], "CP932")])
+        arguments: [
+            ("дом", russian, "CP866"), ("表", [0x95, 0x5C], "CP932"),
+            ("chào", [0x63, 0x68, 0xE0, 0x6F], "CP1258"),
+        ])
     func encodings(channel: String, folder: [UInt8], encoding: String) throws {
         let export = try zip(channel, folder: folder)
         #expect(Sample.refusal(export).contains("--encoding"))

@@ -153,7 +153,7 @@ export class People {
   }
 
   #setDirectoryOff(isOff) {
-    if (Boolean(this.#context.isDirectoryOff) === isOff) return;
+    if (this.#context.isDirectoryOff === isOff) return;
     this.#context.isDirectoryOff = isOff;
     this.#context.events.emit("features");
   }

@@ -6,6 +6,7 @@
  * @property {import("./requests.js").Requests} server
  * @property {import("./expiry.js").Expiry} expiry
  * @property {Awaited<ReturnType<typeof import("./store.js").openStore>>} store
+ * @property {boolean} isDirectoryOff Whether a search has found the directory turned off.
  */
 
 /**

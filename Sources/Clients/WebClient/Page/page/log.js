@@ -250,7 +250,7 @@ export class MessageLog {
 
   #drawEnd() {
     const { chat, entries, unsent, isLoaded, hasOlder, hasNewer, error } = this.#timeline;
-    const hasComing = unsent.length + (this.#timeline.partial?.length ?? 0) > 0;
+    const hasComing = unsent.length + this.#timeline.partial.length > 0;
     const hasMessages = hasComing || entries.some((entry) => entry.kind === "message");
     const isEmpty = !hasMessages && !hasOlder && !hasNewer && !this.#timeline.thread;
     const rests = hasNewer && this.#barePagesLeft.loadNewer <= 0;
