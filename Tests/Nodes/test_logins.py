@@ -215,7 +215,7 @@ class LogIns(unittest.TestCase):
         self.assertRaises(WebhookVerificationError, hook.verify, body + b" ", headers)
         next_hook = Webhook("whsec_" + base64.b64encode(next_secret.read_bytes()).decode())
         self.assertEqual(next_hook.verify(body, headers)["events"], [event])
-        self.assertEqual(event["email"], "anna@app.example")
+        self.assertNotIn("email", event, "the address is not confirmed")
         origin = "http://{}:{}".format(*self.cluster.address("client"))
         self.assertEqual(event["link"], f"{origin}/#reset={event['code']}&name=anna")
 

@@ -138,7 +138,7 @@ class Door(Check):
         self.examine(tab, "forgotten")
         wait_for(lambda: len(cluster.push.bodies), 1)
         [event] = json.loads(cluster.push.bodies[0])["events"]
-        self.assertEqual(event["email"], "ben@mail.example")
+        self.assertEqual(event["name"], "ben")
         for password, outcome in [
             ("short", "too short"),
             ("battery staple", "Nobody here yet"),

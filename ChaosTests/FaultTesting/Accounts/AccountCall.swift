@@ -89,6 +89,7 @@ public struct AccountCall: Sendable, CustomStringConvertible {
 /// A mail, frame or push notification that a node has sent to a user or to a thief.
 public struct AccountDelivery: Sendable {
     public enum Content: Hashable, Sendable {
+        /// The address is empty for a reset code of an account whose address is not confirmed.
         case mail(code: String, to: String)
         case frame(text: String, logIn: String)
         case push(text: String, token: String)

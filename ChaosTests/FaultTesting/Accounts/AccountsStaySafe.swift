@@ -63,7 +63,9 @@ public struct AccountsStaySafe: Sendable {
                 count(.mailsAfterTheft)
             }
             count(rule)
-            guard !proven.contains(where: { $0.action == entry }) else { continue }
+            guard !address.isEmpty, !proven.contains(where: { $0.action == entry }) else {
+                continue
+            }
             report(
                 rule, "a code of \(delivery.user) goes to \(address)",
                 account.calls.filter { $0.action == entry })

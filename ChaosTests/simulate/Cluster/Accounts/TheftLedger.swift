@@ -33,7 +33,8 @@ struct TheftLedger: Sendable {
     mutating func record(_ events: [JSONValue], at now: WorldTime) {
         for event in events {
             guard let user = event["user"]?.string.flatMap(UserID.init(digits:)) else { continue }
-            if let code = event["code"]?.string, let address = event["email"]?.string {
+            if let code = event["code"]?.string {
+                let address: String = event["email"]?.string ?? ""
                 codes.append((event["kind"]?.string ?? "", user, code))
                 history.deliveries.append(.init(.mail(code: code, to: address), for: user, at: now))
             } else if let token = event["token"]?.string, let text = event["entry"]?["text"]?.string

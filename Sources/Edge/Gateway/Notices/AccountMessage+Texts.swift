@@ -14,7 +14,7 @@ extension AccountMessage {
         json.member("kind", NoticeKind(content).hookEvent)
         json.member("user", user.digits)
         json.member("name", name)
-        if !email.isEmpty { json.member("email", email) }
+        if let recipient { json.member("email", recipient.text) }
         switch content {
         case .passwordReset(let code), .emailConfirmation(let code):
             json.member("code", code.text)

@@ -22,10 +22,7 @@ struct AccountMessage: Sendable {
 
     let user: UserID
     let name: String
-    /// The account's `email`, for hooks; empty if it has none. It has no control characters, but
-    /// need not be a valid address.
-    let email: String
-    /// Nil if no mail may be sent.
+    /// Where the mail goes, whether a node or a hook sends it. Nil if no mail may be sent.
     let recipient: EmailAddress?
     let content: Content
 }
@@ -33,11 +30,8 @@ struct AccountMessage: Sendable {
 extension AccountMessage {
     init(_ content: Content, to account: (user: UserID, name: String), at address: RecoveryAddress)
     {
-        // Accounts from earlier releases may have control characters in their address.
-        let email = EmailAddress.hasControlCharacter(address.text) ? "" : address.text
         self.init(
-            user: account.user, name: account.name, email: email, recipient: address.recipient,
-            content: content)
+            user: account.user, name: account.name, recipient: address.recipient, content: content)
     }
 
     init(_ notice: AccountNotice) {

@@ -47,7 +47,7 @@ struct MailedCodes: Sendable {
                 let code = make(purpose, until: now.advanced(by: Self.confirmationLifetime))
             else { return nil }
             return AccountMessage(
-                user: account.user, name: account.name, email: address.text, recipient: address,
+                user: account.user, name: account.name, recipient: address,
                 content: .emailConfirmation(code))
         }
     }
