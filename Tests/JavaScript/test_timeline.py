@@ -24,6 +24,9 @@ class Timeline(unittest.TestCase):
     def test_deliveries_in_groups_go_as_frames_and_are_repeated(self):
         self.run_script("marks.mjs")
 
+    def test_a_video_loses_its_place(self):
+        self.run_script("videos.mjs")
+
     def run_script(self, name):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(LIBRARY, folder / "client")

@@ -78,6 +78,19 @@ class Pictures(FileCheck):
         exif = Image.open(io.BytesIO(cleaned[0])).getexif()
         self.assertEqual(dict(exif), {ExifTags.Base.Orientation: 6})
 
+    def test_a_video_loses_its_position_unless_it_goes_as_a_file(self):
+        start = b"\0\0\0\x0emdatframes" + b"\0\0\0\x1cmoov"
+        content = start + b"\0\0\0\x14udta+52.5+013.4/"
+        video = {"name": "clip.mp4", "mimeType": "video/mp4", "buffer": content}
+        tab = self.log_in(self.anna, self.chat)
+        self.attach(tab, video)
+        tab.press("Enter")
+        self.assertEqual(self.received(1), [start + b"\0\0\0\x14free" + bytes(12)])
+        self.attach(tab, video)
+        tab.page.get_by_label("Send as files").check()
+        tab.button("Send").click()
+        self.assertEqual(self.received(2)[-1], content)
+
     def test_five_photos_cost_a_phone_500_kb_at_most_until_one_is_opened(self):
         anna = self.log_in(self.anna, self.chat)
         self.attach(anna, *[{**photo(), "name": f"pier-{number}.jpg"} for number in range(5)])

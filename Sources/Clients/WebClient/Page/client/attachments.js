@@ -24,7 +24,7 @@ export class Attachments {
     return /^a-[0-9a-f]{16}$/.test(id);
   }
 
-  /** Scales a picture, removes its metadata and adds a thumbnail. Other files stay as they are. */
+  /** Removes the metadata of a picture or a video. A picture is scaled, and gets a thumbnail. */
   prepare(file) {
     return prepareFile(file);
   }

@@ -1,6 +1,8 @@
-// Makes a picture fit for sending: scaled, without metadata, and with a thumbnail.
+// Makes a picture fit for sending: scaled, without metadata, and with a thumbnail. A video only
+// loses its metadata.
 import { RookeryError } from "./errors.js";
 import { readPicture } from "./formats.js";
+import { withoutMetadata } from "./videos.js";
 
 /**
  * The bytes to upload, and their description for `data.files`.
@@ -27,8 +29,10 @@ let lastPreparation = Promise.resolve();
 /** @param {Blob & {name?: string}} blob */
 export function prepareFile(blob) {
   const file = { blob, name: blob.name ?? "file", type: blob.type };
-  if (!/^image\/(?!svg)/.test(blob.type)) return Promise.resolve(file);
-  const prepared = preparedFiles.get(blob) ?? lastPreparation.then(() => preparePicture(file));
+  const isVideo = /^video\/(mp4|quicktime|3gpp|x-m4v)/.test(blob.type);
+  if (!isVideo && !/^image\/(?!svg)/.test(blob.type)) return Promise.resolve(file);
+  const prepare = isVideo ? prepareVideo : preparePicture;
+  const prepared = preparedFiles.get(blob) ?? lastPreparation.then(() => prepare(file));
   preparedFiles.set(blob, prepared);
   lastPreparation = Promise.allSettled([lastPreparation, prepared]).then(Boolean);
   return prepared;
@@ -37,6 +41,11 @@ export function prepareFile(blob) {
 /** @type {(failure: {message: string}) => never} */
 export function refuseUnreadable({ message }) {
   throw new RookeryError({ code: "unreadable", retry: "no", message });
+}
+
+/** @type {(file: PreparedFile) => Promise<PreparedFile>} */
+async function prepareVideo(file) {
+  return { ...file, blob: await withoutMetadata(file.blob).catch(refuseUnreadable) };
 }
 
 /** @type {(file: PreparedFile) => Promise<PreparedFile>} */

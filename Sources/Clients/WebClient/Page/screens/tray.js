@@ -19,8 +19,8 @@ import { uploadRefusals } from "../page/uploads.js";
 const FILES_MAXIMUM = 16;
 
 /** @param {ChosenFile} item */
-function isChosenPicture({ file }) {
-  return file instanceof Blob && /^image\/(?!svg)/.test(file.type);
+function isChosenMedia({ file }) {
+  return file instanceof Blob && /^(image\/(?!svg)|video\/)/.test(file.type);
 }
 
 export class FileTray {
@@ -66,7 +66,7 @@ export class FileTray {
   /** @param {ChosenFile} item */
   #toSend(item) {
     const { file, prepared = file } = item;
-    if (!this.#asFiles.checked || !isChosenPicture(item)) return prepared;
+    if (!this.#asFiles.checked || !isChosenMedia(item)) return prepared;
     return { blob: file, name: file.name, type: "application/octet-stream" };
   }
 
@@ -74,7 +74,7 @@ export class FileTray {
   #show(items) {
     this.items = items;
     fill(this.#choiceText, t("Send as files: full size, with place and time"));
-    this.#choice.hidden = !items.some(isChosenPicture);
+    this.#choice.hidden = !items.some(isChosenMedia);
     this.#asFiles.checked &&= !this.#choice.hidden;
     for (const item of items) fill(item.detail, this.#describe(item));
     arrange(this.#list, items.map(({ node }) => node));
@@ -84,7 +84,7 @@ export class FileTray {
   #describe(item) {
     const file = this.#toSend(item);
     const { size } = file.blob ?? file;
-    if (isChosenPicture(item) && !file.blob) return t("One moment …");
+    if (isChosenMedia(item) && !file.blob) return t("One moment …");
     if (size > this.#client.session?.limits.attachment_bytes) {
       return problem(uploadRefusals(this.#client).too_large);
     }
@@ -110,7 +110,7 @@ export class FileTray {
 
   /** @param {ChosenFile} item */
   async #preview(item) {
-    if (isChosenPicture(item)) {
+    if (isChosenMedia(item)) {
       item.prepared = await this.#client.attachments.prepare(item.file);
       fill(item.detail, this.#describe(item));
     }
