@@ -269,3 +269,44 @@ class SharedChatsOnly(Check):
             for query in [f"/{other.id}", f"?ids={other.id}", f"?name={other.name}"]:
                 answer = anna.attempt("GET", "/v1/users" + query)[1]
                 self.assertEqual(other.name in json.dumps(answer), is_shown, query)
+
+    def order(self, key, *members, **fields):
+        group = {"kind": "group", "members": [member.id for member in members]} | fields
+        return key.call("POST", "/v1/chats", group)["chat"]
+
+    def test_only_the_app_changes_what_others_know_of_a_user(self):
+        anna, me = self.anna, "/v1/users/me"
+        key = server_key(self.cluster, "chats,members,users,write")
+        sent, unused = anna.upload(b"delivered"), anna.upload(b"blurred")
+        anna.post(self.order(key, anna, self.ben), attachments=[sent])
+        changes = {"display_name": "Shop", "avatar": "", "about": "0170", "status": {"text": "Hi"}}
+        calls = [("PATCH", me, {name: value, "receipts": False}) for name, value in changes.items()]
+        calls += [("DELETE", f"/v1/attachments/{sent}", None), ("DELETE", me, None)]
+        before, device = anna.call("GET", me), Device(anna)
+        for (method, path, body), field in zip(calls, [*changes, None, None], strict=True):
+            self.assert_has(anna.attempt(method, path, body)[1], code="not_allowed", field=field)
+            answer = device.ask(op="call", method=method, path=path, body=body or {})
+            self.assert_has(answer, code="not_allowed", field=field)
+        self.assertEqual(anna.call("GET", me), before)
+        self.assertEqual(self.ben.error("DELETE", f"/v1/attachments/{sent}"), "not_found")
+        anna.call("PATCH", me, {"receipts": False, "presence": "nobody"})
+        anna.call("DELETE", f"/v1/attachments/{unused}")
+        for method, path, body in calls:
+            key.call(method, path, body, {"On-Behalf-Of": anna.id})
+
+    def test_a_page_names_the_users_of_its_entries_and_no_others(self):
+        anna, ben, cleo = self.anna, self.ben, self.cleo
+        key = server_key(self.cluster, "chats,members")
+        chat = self.order(key, anna, ben, history="joined")
+        ben.post(chat, "I have a flat tyre")
+        anna.post(chat, "Who is this?", mentions=[cleo.id])
+        key.call("DELETE", f"/v1/chats/{chat}/members/{ben.id}")
+
+        def named(page):
+            return {one["name"] for one in page["people"] if not one.get("bot")}
+
+        for page in [anna.page(chat), Device(anna).ask(op="get", chat=chat)]:
+            self.assertEqual(named(page), {anna.name, ben.name})
+        self.assertEqual(ben.error("GET", f"/v1/users/{anna.id}"), "not_found")
+        key.call("PUT", f"/v1/chats/{chat}/members/{cleo.id}", {"role": "member"})
+        self.assertEqual(named(cleo.page(chat)), {cleo.name})

@@ -85,3 +85,24 @@ class SharedChat(Check):
         tab.page.locator(".details").get_by_role("button", name="Mara").click()
         expect(tab.button("Block")).to_be_visible()
         expect_hidden("Send a message", "Add as friend")
+
+    def test_the_settings_leave_the_profile_and_the_account_to_the_app(self):
+        tab = self.log_in(User("Anna", cluster=self.cluster))
+        tab.button("Settings").click()
+        tab.input("E-mail address").fill("anna@mail.example")
+        expect(tab.input("Display name")).to_have_count(0)
+        for label in ("Your uploads", "Delete account"):
+            expect(tab.button(label)).to_have_count(0)
+        tab.button("Save").click()
+        tab.expect_text("Saved.")
+
+    def test_a_new_device_names_a_former_member(self):
+        anna, kai, app = (User(name, cluster=self.cluster) for name in ("Anna", "Kai Lund", "App"))
+        key = self.cluster.control("key", "create", "shop", "--may", "chats,read,write,members")
+        app.token = key.stdout.strip()
+        chat = app.request_group("Order 7", anna, kai)
+        kai.send(chat, "I have a flat tyre")
+        app.call("DELETE", f"/v1/chats/{chat}/members/{kai.id}")
+        anna.send(chat, "Who comes instead?")
+        tab = self.log_in(anna, chat)
+        expect(tab.page.locator("article .sender").first).to_have_text("Kai Lund")

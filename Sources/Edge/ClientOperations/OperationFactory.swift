@@ -113,9 +113,12 @@ public struct OperationFactory: Sendable {
 
     // MARK: - Frames and messages
 
-    public static func operation(for frame: GetFrame, of user: UserID) -> any RunningOperation {
+    public static func operation(
+        for frame: GetFrame, of user: UserID, reach: AccountReach
+    ) -> any RunningOperation {
+        let viewer: Viewer = Viewer(user, needsSharedChat: reach == .sharedChat)
         let filter = PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads)
-        return ReadPage(frame.chat, frame.position, limit: frame.limit, filter, of: user)
+        return ReadPage(frame.chat, frame.position, limit: frame.limit, filter, for: viewer)
     }
 
     public static func operation(for frame: SyncFrame, of user: UserID) -> any RunningOperation {

@@ -140,7 +140,11 @@ extension Schema {
         ])
 
     public static let entryPage: Schema = object(
-        "EntryPage", ["entries": list(entry), "head": head, "digest_before?": hash])
+        "EntryPage",
+        [
+            "entries": list(entry), "head": head, "digest_before?": hash,
+            "people?": list(userProfile),
+        ])
 
     /// The members of all imported entries. `source` is the entry's id in the system that it comes
     /// from.

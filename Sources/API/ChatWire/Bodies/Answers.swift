@@ -35,6 +35,9 @@ public struct EntryPage: Hashable, Sendable {
     /// the page starts with the first entry that the user may read, this is the digest of the entry
     /// before it.
     public var digestBefore: UInt64?
+    /// The profiles of the users in `entries`, without `about` and `data`. Only a cluster whose
+    /// `accounts.reach` is `shared_chat` sends them.
+    public var people: [UserProfile] = []
 
     /// A page ends at this size, but contains at least one entry if there is one.
     public static let bytesMaximum = 512 << 10
@@ -133,6 +136,7 @@ extension EntryPage: JSONBody {
             json.key("digest_before")
             json.hexDigits(digestBefore)
         }
+        if !people.isEmpty { json.members("people", people) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
@@ -141,6 +145,9 @@ extension EntryPage: JSONBody {
                 try EntryFrame(from: entry)
             }, head: try fields.sequence("head"))
         digestBefore = try fields.optionalHexNumber("digest_before")
+        if fields.optional("people") != nil {
+            people = try fields.list("people", UserProfile.init(from:))
+        }
     }
 }
 

@@ -154,7 +154,7 @@ class Client {
       events,
       createConnection: (report) => new Connection({ account, hello, report }),
     });
-    const server = new Requests(link, events);
+    const server = new Requests(link, events, (people) => this.people.add(people));
     const expiry = new Expiry({ events, link, store });
     const context = {
       user: account.user, events, store, link, server, expiry, isDirectoryOff: false,

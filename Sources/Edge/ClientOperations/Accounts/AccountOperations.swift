@@ -110,6 +110,7 @@ struct EditProfile: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(ProfileRequest.self)
+        try request.refuseIfConfined(changing: body)
         if let avatar = body.avatar, avatar.utf8.starts(with: "https://".utf8) {
             try request.check(pictureAddress: avatar)
         }
@@ -184,6 +185,8 @@ struct DeleteUser: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.refuseOwnBot()
+        // With a new account, the user would be rid of all blocks, bans and reports.
+        guard !request.isConfined else { throw .leftToApp("delete an account") }
         (user, check) = (request.user, try ProofCheck(request))
     }
 

@@ -54,11 +54,14 @@ struct DeleteUpload: Operation {
     private let id: AttachmentID
     /// Whether a server key deletes the upload as a moderator.
     private let isModerator: Bool
+    /// Whether the upload must stay while a chat or the user's picture refers to it.
+    private let keepsUsedUpload: Bool
     private var owner: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         (user, id) = (request.user, try request.attachment())
         (owner, isModerator) = (user, request.moderatesAsKey)
+        keepsUsedUpload = request.isConfined
         guard !isModerator else { return }
         // All uploads of a user are in one partition, so an upload in another partition is somebody
         // else's. Refuse that without a look-up, which would reveal whether it exists.
@@ -68,13 +71,18 @@ struct DeleteUpload: Operation {
     }
 
     func start() -> Step {
-        isModerator ? .ask(.query(.attachment(.describe(id)), chat: id.route)) : deletion
+        guard isModerator || keepsUsedUpload else { return deletion }
+        return .ask(.query(.attachment(.describe(id)), chat: id.route))
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {
-        case .page(.attachment(.description(let upload, _, _))):
-            owner = upload.owner
+        case .page(.attachment(.description(let upload, _, let places))):
+            if isModerator { owner = upload.owner }
+            // The deletion itself refuses another user's upload, without telling of its use.
+            if keepsUsedUpload, upload.owner == user, places.contains(where: { $0 != .upload }) {
+                return .end(.refused(.leftToApp("delete an upload that is in use")))
+            }
             return deletion
         case .page(.refused(.attachmentMissing)): return .end(.noContent)
         // `marked` is the reply to most successful commands that have no result.

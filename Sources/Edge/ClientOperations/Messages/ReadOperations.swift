@@ -153,6 +153,11 @@ struct ReadPage: Operation {
     /// user's history starts there. If it does, the answer gets the digest (hash) of the earlier
     /// entries, which the user cannot read.
     private var page: (entries: [EncodedEntry], head: SequenceNumber)?
+    /// Whether the page comes with the profiles of its users. A caller who finds only the present
+    /// members of their chats could not learn a former member's name otherwise.
+    private let namesUsers: Bool
+    /// The finished page, while the profiles of its users are looked up.
+    private var unnamed: (page: EntryPage, entries: [EncodedEntry])?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let query = request.query
@@ -166,14 +171,17 @@ struct ReadPage: Operation {
             isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
         self.init(
             try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
-            of: request.user)
+            for: request.viewer)
         reader = request.chatReader
     }
 
     init(
-        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter, of user: UserID
+        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter,
+        for viewer: Viewer
     ) {
+        let user: UserID = viewer.user
         self.chat = chat
+        namesUsers = viewer.needsSharedChat
         reader = ChatReader(user: user)
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
         query =
@@ -185,6 +193,10 @@ struct ReadPage: Operation {
     func start() -> Step { reader.ask(query, about: chat) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
+        if var named = unnamed {
+            named.page.people = answer.people
+            return end(with: named.page, named.entries)
+        }
         if let (entries, head) = page {
             guard case .page(.start(let seq, let digest)) = answer, seq == entries.first?.seq else {
                 return show(entries, head: head)
@@ -225,11 +237,26 @@ struct ReadPage: Operation {
         return true
     }
 
-    private func show(_ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil)
-        -> Step
-    {
+    private mutating func show(
+        _ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil
+    ) -> Step {
         var page = EntryPage(entries: [], head: head)
         page.digestBefore = digestBefore
+        guard namesUsers, !entries.isEmpty else { return end(with: page, entries) }
+        unnamed = (page, entries)
+        return .ask(.lookUp(.people(Self.users(in: entries), for: user)))
+    }
+
+    /// The authors come first, because a look-up returns a limited number of profiles. Mentions do
+    /// not count: a message can mention any id, which would reveal everybody's name.
+    private static func users(in entries: [EncodedEntry]) -> [UserID] {
+        let authors: Set<UserID> = Set(entries.map(\.from))
+        let others: [UserID] = entries.filter { $0.kind != .message }.flatMap(\.decoded.users)
+        let all: [UserID] = authors.sorted() + Set(others).subtracting(authors).sorted()
+        return Array(all.prefix(MembershipBounds.peopleMaximum))
+    }
+
+    private func end(with page: EntryPage, _ entries: [EncodedEntry]) -> Step {
         let bytes = 256 + 160 * entries.count + entries.bytesCount
         let document = page.encoded(reserving: bytes) { json in
             for entry in entries { entry.write(in: chat, into: &json) }

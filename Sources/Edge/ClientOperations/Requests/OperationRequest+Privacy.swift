@@ -15,10 +15,31 @@ extension OperationRequest {
     /// the app's server, such as invites.
     func refuseIfConfined() throws(ErrorReport) {
         guard isConfined else { return }
-        throw ErrorReport(.notAllowed, "only the app's server may connect users (accounts.reach)")
+        throw .leftToApp("connect users")
+    }
+
+    /// Refuses the call if `isConfined` and it changes what others know of the user. Otherwise a
+    /// courier could take the shop's name.
+    func refuseIfConfined(changing profile: ProfileRequest) throws(ErrorReport) {
+        guard isConfined else { return }
+        let fields: [(name: String, isSet: Bool)] = [
+            ("display_name", profile.displayName != nil), ("avatar", profile.avatar != nil),
+            ("about", profile.about != nil), ("status", profile.status != nil),
+        ]
+        guard let field: String = fields.first(where: { $0.isSet })?.name else { return }
+        var report: ErrorReport = .leftToApp("change \(field)")
+        report.field = field
+        throw report
     }
 
     /// Whether a chat that the caller begins can be a chat request, which the other user has to
     /// accept. Chats that a server key creates need no consent.
     var asksForConsent: Bool { serverKey == nil }
+}
+
+extension ErrorReport {
+    /// The refusal for a caller who `isConfined`.
+    static func leftToApp(_ action: String) -> ErrorReport {
+        ErrorReport(.notAllowed, "only the app's server may \(action) (accounts.reach)")
+    }
 }

@@ -165,7 +165,7 @@ extension GatewayInstance {
         case .get(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let read = OperationFactory.operation(for: frame, of: user)
+            let read = OperationFactory.operation(for: frame, of: user, reach: settings.reach)
             if let result = start(read, for: context) { answerFrame(context, result) }
         case .sync(let frame):
             let context = RequestContext(

@@ -9,17 +9,22 @@ const SESSION_WAIT_MILLISECONDS = 8000;
 export class Requests {
   #link;
   #events;
+  #addPeople;
 
-  constructor(link, events) {
+  /** `addPeople` gets the profiles that come with a page of entries. */
+  constructor(link, events, addPeople) {
     this.#link = link;
     this.#events = events;
+    this.#addPeople = addPeople;
   }
 
   async request(frame) {
     for (let attempt = 1; ; attempt += 1) {
       if (!this.#link.isOnline) await this.#nextSession();
       try {
-        return await this.#link.request(frame);
+        const answer = await this.#link.request(frame);
+        if (frame.op === "get") this.#addPeople(answer.people);
+        return answer;
       } catch (error) {
         if (!error.isTemporary || attempt === ATTEMPTS_MAXIMUM) throw error;
         // Somebody waits for the answer to a POST or a proof, and should learn of a long wait.

@@ -24,7 +24,7 @@ export function clusterWays(client) {
 }
 
 /**
- * Returns `node`, and hides it if only the app's server may create chats and connect people.
+ * Returns `node`, and hides it if only the app's server may connect people and change accounts.
  *
  * @type {(client: import("../client.js").RookeryClient, node: HTMLElement) => HTMLElement}
  */

@@ -6,7 +6,7 @@ import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
 import { passwordRule } from "../page/refusals.js";
 import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
-import { clusterWays } from "../page/ways.js";
+import { clusterWays, unlessConfined } from "../page/ways.js";
 import { changeOwnAccount } from "./account-notice.js";
 import { toggle } from "./controls.js";
 import { deviceList } from "./devices.js";
@@ -28,12 +28,13 @@ export function openSettings(client) {
     passwordChange.hidden = own.password === false;
     return profileControls(client, own, ways);
   });
+  const deletion = dangerRow("bin", t("Delete account"), () => openAccountDeletion(client));
   const accountRows = [
     optionRow("shield", t("Log-ins and security"), () => openSecurity(client)),
     passwordChange,
-    optionRow("file", t("Your uploads"), () => openUploads(client)),
+    unlessConfined(client, optionRow("file", t("Your uploads"), () => openUploads(client))),
     optionRow("leave", t("Log out"), () => logOut(client)),
-    dangerRow("bin", t("Delete account"), () => openAccountDeletion(client)),
+    unlessConfined(client, deletion),
   ];
   const shortcuts = optionRow("keyboard", t("Keyboard shortcuts"), openShortcuts);
   const dialog = openDialog(
@@ -48,6 +49,7 @@ export function openSettings(client) {
 }
 
 function profileControls(client, own, ways) {
+  const isEditable = ways.reach !== "shared_chat";
   const change = (changes) => client.people.changeOwn(changes).then(() => announceProfile(client));
   async function submit({ status, email: typed, ...changes }) {
     const email = typed.trim();
@@ -56,7 +58,7 @@ function profileControls(client, own, ways) {
       own.email = email;
     }
     const newStatus = status ? { ...own.status, text: status } : {};
-    await change({ ...changes, status: newStatus });
+    if (isEditable) await change({ ...changes, status: newStatus });
     return t("Saved.");
   }
   const name = handleOf(client, client.user);
@@ -64,17 +66,19 @@ function profileControls(client, own, ways) {
   const changeReceipts = (receipts) => client.people.changeOwn({ receipts });
   const look = () => ({ ...userLook(client, client.user), isOnline: false });
   return [
-    pictureChoice(client, look, (id) => change({ avatar: id })),
+    isEditable && pictureChoice(client, look, (id) => change({ avatar: id })),
     form(
       { submit },
-      field(t("Display name"), { name: "display_name", value: own.display_name, hint }),
-      field(t("Status"), { name: "status", value: own.status?.text }),
-      field(t("About you"), { name: "about", value: own.about }),
+      isEditable && [
+        field(t("Display name"), { name: "display_name", value: own.display_name, hint }),
+        field(t("Status"), { name: "status", value: own.status?.text }),
+        field(t("About you"), { name: "about", value: own.about }),
+      ],
       emailField(ways, own.email),
       element("div.buttons", element("button.primary", t("Save"))),
     ),
     toggle(t("Send and see read receipts"), own.receipts !== false, changeReceipts, "sent"),
-  ];
+  ].filter(Boolean);
 }
 
 /** A list for a preference of this browser. `choices` has the text for each value. */
