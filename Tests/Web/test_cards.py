@@ -91,7 +91,7 @@ class SharedChat(Check):
         tab.button("Settings").click()
         tab.input("E-mail address").fill("anna@mail.example")
         expect(tab.input("Display name")).to_have_count(0)
-        for label in ("Your uploads", "Delete account"):
+        for label in ["Delete account"]:
             expect(tab.button(label)).to_have_count(0)
         tab.button("Save").click()
         tab.expect_text("Saved.")

@@ -57,15 +57,13 @@ public struct AccountsStaySafe: Sendable {
         }
         let proven = account.calls.filter { $0.mayBeAccepted && account.mayHaveProof($0) }
         for delivery in account.deliveries {
-            guard case .mail(_, let address) = delivery.content else { continue }
+            guard case .mail(_, let address) = delivery.content, !address.isEmpty else { continue }
             let entry = AccountCall.Action.setAddress(address)
             if unproven.contains(where: { $0.action.setsAddress && $0.invoked < delivery.time }) {
                 count(.mailsAfterTheft)
             }
             count(rule)
-            guard !address.isEmpty, !proven.contains(where: { $0.action == entry }) else {
-                continue
-            }
+            guard !proven.contains(where: { $0.action == entry }) else { continue }
             report(
                 rule, "a code of \(delivery.user) goes to \(address)",
                 account.calls.filter { $0.action == entry })

@@ -9,8 +9,10 @@ extension Thefts {
     /// would take the account over. The tokens were refreshed, so they do not count as a fresh
     /// log-in.
     mutating func stealToken() throws(Violation) {
-        guard var owner = try newAccount(),
-            try succeeds(.setAddress(newAddress(), by: owner.logIn)),
+        // Only a confirmed address gets the reset code.
+        let address: String = newAddress()
+        guard var owner = try newAccount(), let code: String = try enter(address, for: owner),
+            try succeeds(.confirm(address, with: code, by: owner.logIn)),
             let tablet = try submit(.logIn(to: owner))?.logIn, try refresh(&owner.logIn)
         else { return }
         let (stolen, token) = (owner.logIn, idToken(of: newName("identity")))

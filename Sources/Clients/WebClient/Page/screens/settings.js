@@ -32,7 +32,7 @@ export function openSettings(client) {
   const accountRows = [
     optionRow("shield", t("Log-ins and security"), () => openSecurity(client)),
     passwordChange,
-    unlessConfined(client, optionRow("file", t("Your uploads"), () => openUploads(client))),
+    optionRow("file", t("Your uploads"), () => openUploads(client)),
     optionRow("leave", t("Log out"), () => logOut(client)),
     unlessConfined(client, deletion),
   ];
