@@ -21,8 +21,8 @@ extension FileHashes {
                 demand.values.map { JSONValue.array([.text(demand.claim), $0]).encoded() }
             }
             let texts = [issuer.identifier, "\(issuer.sharesUsers)"] + issuer.audiences.sorted()
-            // Earlier releases lack these two settings. Their defaults add nothing, so that nodes
-            // of those releases get the same hash.
+            // The defaults of these two settings add nothing to the hash. That must stay so,
+            // because nodes of 0.9 compare it with their own.
             let later = [issuer.subjectClaim, issuer.allowsAccessTokens ? "accessTokens" : nil]
             return (texts + later.compactMap { $0 }).map { Bytes($0) } + demands.sorted()
         }
