@@ -89,10 +89,9 @@ class SharedChat(Check):
     def test_the_settings_leave_the_profile_and_the_account_to_the_app(self):
         tab = self.log_in(User("Anna", cluster=self.cluster))
         tab.button("Settings").click()
-        tab.input("E-mail address").fill("anna@mail.example")
+        expect(tab.input("E-mail address")).to_be_visible()
         expect(tab.input("Display name")).to_have_count(0)
-        for label in ["Delete account"]:
-            expect(tab.button(label)).to_have_count(0)
+        expect(tab.button("Delete account")).to_have_count(0)
         tab.button("Save").click()
         tab.expect_text("Saved.")
 
