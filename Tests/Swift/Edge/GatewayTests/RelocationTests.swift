@@ -3,6 +3,7 @@ import ChatWire
 import ClusterRequests
 import Gateway
 import HTTPWire
+import MessageWire
 import Placement
 import Settings
 import TestSupport
