@@ -4,7 +4,7 @@ import Testing
 @Suite("The encoding of added fields")
 struct AddedFieldCodingTests {
     /// A value as the previous release stores it.
-    private struct Old<Anchor: FieldAnchor & Equatable>: ByteCodable, Equatable {
+    private struct Old<Anchor: FieldAnchor & Equatable & Sendable>: ByteCodable, Equatable {
         var anchor: Anchor
         var id: UInt32
 
@@ -16,7 +16,7 @@ struct AddedFieldCodingTests {
     }
 
     /// The same value with an added field.
-    private struct New<Anchor: FieldAnchor & Equatable>: ByteCodable, Equatable {
+    private struct New<Anchor: FieldAnchor & Equatable & Sendable>: ByteCodable, Equatable {
         var added: UInt32?
         var anchor: Anchor
         var id: UInt32
@@ -57,7 +57,9 @@ struct AddedFieldCodingTests {
         return field
     }
 
-    private func checkLists<Anchor: FieldAnchor & Equatable>(before anchors: [Anchor]) throws {
+    private func checkLists<Anchor: FieldAnchor & Equatable & Sendable>(before anchors: [Anchor])
+        throws
+    {
         var random = SeededRandom(seed: 1)
         for _ in 0..<200 {
             let list = (0..<1 + random.below(3)).map { _ in
