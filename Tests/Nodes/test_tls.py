@@ -115,6 +115,9 @@ class TLS(unittest.TestCase):
                     (cluster.folder / name).write_bytes(text.replace("\n", end).encode(encoding))
                 checked = check(cluster)
                 self.assertEqual((checked.returncode, checked.stderr), (0, ""), encoding)
+            # PowerShell's >> appends UTF-16 to a file in ASCII.
+            chain = texts["node.pem"].encode() + texts["ca.pem"].encode("utf-16")
+            (cluster.folder / "node.pem").write_bytes(chain)
             cluster.start()
 
     def test_the_check_names_what_is_wrong_with_a_file(self):

@@ -57,7 +57,7 @@ enum ErrorAdvice {
             )
         case .tooLong: ("The text has too many characters.", "Shorten or split it.")
         case .tooLarge: ("The request has too many bytes.", "Send less at once.")
-        case .wrongNode: ("No node sends this code.", "Retry the request at `url`.")
+        case .wrongNode: ("The Swift library got an unknown code.", "Retry the request at `url`.")
         case .rateLimited:
             ("The client is over the limit that `message` names.", "Retry it after `after_ms`.")
         case .noQuorum: ("A group has no leader, or the node is fenced.", later)

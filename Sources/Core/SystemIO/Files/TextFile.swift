@@ -16,7 +16,7 @@ public enum TextFile {
 
     /// The cause of a refusal for zero bytes, which are valid UTF-8 but never meant as text.
     public static let zeroBytes: String =
-        "has zero bytes, so it is no text, or UTF-16 without a byte-order mark: save it as UTF-8"
+        "contains NUL bytes, so it is binary, or UTF-16 without a byte-order mark: save it as UTF-8"
 
     /// UTF-32 comes first, because its mark begins like that of UTF-16.
     private static let marks: [(bytes: Bytes, encoding: String)] = [

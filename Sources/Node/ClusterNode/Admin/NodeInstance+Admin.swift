@@ -149,8 +149,7 @@ extension NodeInstance {
                 changeGroup(group, change, for: connection, at: moment)
             case .changeSetting(let setting): changeSetting(setting, for: connection, at: moment)
             case .upgrade(let step, let order):
-                let change: TableOrder = TableOrder.upgrade(
-                    step, order, upgradeStatus, plan, tables, tree: replicas.tree, for: connection)
+                let change: TableOrder = TableOrder.upgrade(step, order, on: self, for: connection)
                 carryOutOrder(change, at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .readFile(let part): backup.serve(part, from: history, for: connection)

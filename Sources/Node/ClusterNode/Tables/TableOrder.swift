@@ -21,10 +21,11 @@ enum TableOrder: Sendable {
     /// Raises the format to the goal of `step`, unless the cluster has it already, or a node is
     /// missing or cannot read it.
     static func upgrade(
-        _ step: UpgradeStep, _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan,
-        _ tables: ClusterTables, tree: CoordinationMachine?, for connection: ConnectionID
+        _ step: UpgradeStep, _ order: UpgradeOrder, on node: borrowing NodeInstance,
+        for connection: ConnectionID
     ) -> TableOrder {
-        let supported = plan.formats.upperBound
+        let (status, tables): (UpgradeStatus, ClusterTables) = (node.upgradeStatus, node.tables)
+        let supported = node.plan.formats.upperBound
         // The audit log names the goal, also if this node has not registered its formats yet.
         let goal: ClusterFormat = step == .begin ? .oldestServed : max(status.newest, supported)
         let caller = Caller(connection, .upgrade(goal))
@@ -44,7 +45,7 @@ enum TableOrder: Sendable {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
         return .write(
-            raising(status, tables, tree: tree), for: .format(goal, for: connection),
+            raising(status, tables, tree: node.replicas.tree), for: .format(goal, for: connection),
             withoutSession: caller.notRegistered)
     }
 

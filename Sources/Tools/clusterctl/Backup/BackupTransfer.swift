@@ -156,8 +156,8 @@ struct BackupTransfer {
         // An attachment that a message uses may be missing because the captures do not fit
         // together, or because its owner has deleted it, as in most clusters. A second capture
         // tells the two apart (see `AttachmentCut`). It is not needed if all nodes kept the hold,
-        // because the hold also delays new uses of attachments. A cluster whose format is not served
-        // may have nodes whose hold does not.
+        // because the hold also delays new uses of attachments. A node of 0.8 or earlier does not
+        // delay them, and may still run in a cluster whose format is not served.
         hasAttachments =
             session.wasHeldEverywhere && check.format >= .oldestServed
             || check.attachments.isComplete(after: attachments)

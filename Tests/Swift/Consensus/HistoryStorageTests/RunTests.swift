@@ -194,7 +194,8 @@ struct RunTests {
         store.peer = [source]
         store.expect(8)
         store.pass(.seconds(2))
-        #expect(store.arrived == nil)
         #expect(store.announcements.map(\.content).contains(.suspect(name)))
+        // Only the header is damaged, so the second round gets all blocks, and writes a new one.
+        #expect(store.files == merged(8).files)
     }
 }

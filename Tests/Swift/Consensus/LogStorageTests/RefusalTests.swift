@@ -37,7 +37,7 @@ struct RefusalTests {
                 == .otherNode(file: disk.newestSegment, found: NodeID(1), expected: NodeID(2)))
     }
 
-    @Test(arguments: [0, 8, 9])
+    @Test(arguments: [0, 9, 10])
     func anotherFormatIsRefused(found: Int) throws {
         var disk = try LoggedDisk()
         disk.disk.tamper(disk.newestSegment) { file in

@@ -38,7 +38,7 @@ struct PeeringTests {
 
     @Test(
         "two nodes agree on the newest format that both read",
-        arguments: [(6, 6, 6), (6, 7, 6), (7, 6, 6), (7, 7, 7), (8, 7, 7)]
+        arguments: [(7, 7, 7), (7, 8, 7), (8, 7, 7), (8, 8, 8), (9, 8, 8)]
             as [(UInt8, UInt8, UInt8)])
     func agreesOnFormat(first: UInt8, second: UInt8, common: UInt8) {
         var pair = Pair(

@@ -137,32 +137,35 @@ struct LogEventTests {
             .peerRolledBack(
                 peer, remembered: LogMark(log: 1, frame: 9), standsAside: true),
             .tornTailCut(file, offset: 12), .unreadable(file, ReadFailure(offset: 4_096, code: 5)),
-            .audit(AuditedChange(.group(group, action: "promote", peer), .done)),
-            .audit(AuditedChange(.key(name: "shop", action: "revoke"), .done)),
-            .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
-            .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
-            .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
-            .audit(AuditedChange(.export(UserID(17)), .done)),
-            .audit(AuditedChange(.split(group), .begun)),
-            .audit(AuditedChange(.cancel(group), .done)),
-            .audit(AuditedChange(.newNode(at: "10.0.0.4:7081"), .done)),
-            .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
-            .audit(AuditedChange(.voidTokens, .done)),
             .roster(.seedSilent("a:1")), .roster(.waiting(seed: "a:1")), .roster(.joined),
             .roster(.called(by: peer)), .roster(.calledTooLate(by: peer, nonce: 7)),
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
-            .audit(AuditedChange(.mailTest, .done)),
-            .audit(AuditedChange(.bucket(action: "off"), .done)),
-            .audit(AuditedChange(.reportClosing(.init(3)), .done)),
-            .audit(AuditedChange(.pushTest(UserID(17)), .done)),
-            .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
-            .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
-            .audit(AuditedChange(.deletion(ChatID(4), SequenceNumber(7)), .done)),
-            .audit(AuditedChange(.upgrade(.newest), .done)),
-            .audit(AuditedChange(.setting("chats.membersMaximum", 500), .done)),
         ]
     }
+
+    private static let audits: [Observation] = [
+        .audit(AuditedChange(.group(group, action: "promote", peer), .done)),
+        .audit(AuditedChange(.key(name: "shop", action: "revoke"), .done)),
+        .audit(AuditedChange(.userImport(name: "anna"), .failed("the name is taken"))),
+        .audit(AuditedChange(.token(name: "anna"), .failed("no such user"))),
+        .audit(AuditedChange(.tokenOfUser(UserID(17)), .done)),
+        .audit(AuditedChange(.export(UserID(17)), .done)),
+        .audit(AuditedChange(.split(group), .begun)),
+        .audit(AuditedChange(.cancel(group), .done)),
+        .audit(AuditedChange(.newNode(at: "10.0.0.4:7081"), .done)),
+        .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
+        .audit(AuditedChange(.voidTokens, .done)),
+        .audit(AuditedChange(.mailTest, .done)),
+        .audit(AuditedChange(.bucket(action: "off"), .done)),
+        .audit(AuditedChange(.reportClosing(.init(3)), .done)),
+        .audit(AuditedChange(.pushTest(UserID(17)), .done)),
+        .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
+        .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
+        .audit(AuditedChange(.deletion(ChatID(4), SequenceNumber(7)), .done)),
+        .audit(AuditedChange(.upgrade(.newest), .done)),
+        .audit(AuditedChange(.setting("chats.membersMaximum", 500), .done)),
+    ]
 
     private static let shell: [ShellObservation] = [
         .startFailed(reason: "x"), .descriptorsLimited(to: 1, needed: 2, connections: 1),
@@ -185,7 +188,7 @@ struct LogEventTests {
 
     private static func lines() throws -> [LogLine] {
         raft.map { Observation.raft(group, $0).logLine } + services.map(\.logLine)
-            + (try node()).map(\.logLine) + shell.map(\.logLine) + hangs.map(\.logLine)
+            + (try node() + audits).map(\.logLine) + shell.map(\.logLine) + hangs.map(\.logLine)
     }
 
     @Test("have these levels and fields")

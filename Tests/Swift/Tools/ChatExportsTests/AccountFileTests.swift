@@ -71,6 +71,12 @@ struct AccountFileTests {
         #expect(try accounts(bytes, encoding: "windows-1252") == [["zoe", "Zoë", nil, nil, nil]])
     }
 
+    /// For this code page, iconv holds each letter back until it has seen the next byte.
+    @Test func `in CP1258 keeps its last letter`() throws {
+        let bytes = Bytes(Array("name;full name\ndao;".utf8) + [0xD0, 0xE0, 0x6F])
+        #expect(try accounts(bytes, encoding: "CP1258") == [["dao", "Đào", nil, nil, nil]])
+    }
+
     @Test func `in UTF-16 needs a byte-order mark, or the encoding's name`() throws {
         let wide = "full name\tname\r\nЮля\tjulia".utf16.flatMap {
             [UInt8($0 & 255), UInt8($0 >> 8)]

@@ -157,7 +157,7 @@ struct ServiceTests {
         let chat = "19/03/2024, 18:01 - Oda: hi\n"
         let wide = Bytes(chat.utf8.flatMap { [$0, 0] })
         #expect(Sample.refusal(["a.txt": wide]).contains("--encoding UTF-16LE"))
-        #expect(Sample.refusal(["a.txt": wide, "b.jpg": "b"]).contains("a.txt has zero bytes"))
+        #expect(Sample.refusal(["a.txt": wide, "b.jpg": "b"]).contains("a.txt contains NUL"))
         let sample = try Sample(["a.txt": wide, "b.txt": Bytes(chat)])
         #expect(sample.texts == ["hi"])
         #expect(sample.history.warnings.contains { $0.contains("a.txt is left out, because it") })
