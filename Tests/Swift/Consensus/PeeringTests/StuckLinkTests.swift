@@ -36,9 +36,11 @@ struct StuckLinkTests {
         #expect(try pair.status(of: n2, at: n1).condition == .works)
     }
 
-    @Test("idle links stay open, and their keep-alives reach nobody above", arguments: [6, 7])
-    func idle(format: UInt8) {
-        var pair = Pair(formats: [.first...ClusterFormat(format), Pair.served])
+    @Test(
+        "idle links stay open, and their keep-alives reach nobody above",
+        arguments: [ClusterFormat.oldestServed, .newest])
+    func idle(format: ClusterFormat) {
+        var pair = Pair(formats: [.first...format, Pair.served])
         pair.pass(seconds: 1)
         pair.learnt = []
         pair.pass(seconds: 40)
