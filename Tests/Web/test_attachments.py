@@ -262,4 +262,5 @@ class Attachments(Check):
         anna.press("Escape")
         for label in ("Settings", "Remove picture"):
             anna.button(label).click()
-        expect(anna.page.locator(".sidebar header .avatar")).to_have_text("AL")
+        own = anna.page.locator(".sidebar header .avatar:empty")
+        expect(own).to_have_attribute("data-initials", "AL")

@@ -67,7 +67,7 @@ export class Sidebar {
 
   #draw() {
     const look = userLook(this.#client, this.#client.user);
-    fillIfChanged(this.#account, look, () => avatar(look));
+    fillIfChanged(this.#account, look, () => ownAvatar(look));
     this.#threads.draw(this.#client.chats.list());
     const requests = this.#client.contacts.list("incoming").length;
     const badge = requests > 0 && element("span.count", `${requests}`);
@@ -86,4 +86,15 @@ export class Sidebar {
       fillIfChanged(chip, count, () => [filterLabels()[name], number()]);
     }
   }
+}
+
+/**
+ * The style sheet draws the initials. As text, they would be a label that the button's name lacks.
+ * @param {Parameters<typeof avatar>[0]} look
+ */
+function ownAvatar(look) {
+  const node = avatar(look);
+  node.dataset.initials = node.textContent;
+  node.replaceChildren();
+  return node;
 }
