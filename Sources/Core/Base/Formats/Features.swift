@@ -177,4 +177,22 @@ extension Feature {
     @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
     /// A group can have more than 255 learners, and so a cluster more than 256 nodes.
     @inlinable public static var twoByteLearnerCount: Self { Self(since: .seventh) }
+
+    // MARK: Format 8
+
+    /// The digest that clients see covers only an entry's header. Before, it covered the text too,
+    /// so it confirmed a guess at a deleted text.
+    @inlinable public static var headerDigests: Self { Self(since: .eighth) }
+    /// Nodes connect to each other with TLS and a pre-shared key. Before, they used plain text, or
+    /// certificates if `tls.required` had `peer`.
+    @inlinable public static var keyedLinks: Self { Self(since: .eighth) }
+    /// While a chat is a request to a user, its other members learn when the user is online only if
+    /// they may see the user's presence. Before, `offline` and delivery receipts told them.
+    @inlinable public static var presenceInRequests: Self { Self(since: .eighth) }
+    /// A profile by id goes only to users who have something to do with its owner. Before, any user
+    /// got it, unless the cluster confined users to their chats.
+    @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
+    /// Other machines need TLS, or a place in `trustedNetworks`. Before, a port accepted plain text
+    /// from everywhere, unless `tls.required` named it.
+    @inlinable public static var trustedNetworks: Self { Self(since: .eighth) }
 }
