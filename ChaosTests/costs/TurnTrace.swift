@@ -66,7 +66,7 @@ struct TurnTrace {
         case .peerClosed(let id): (.peerClosed, id, nil)
         case .storageCompleted, .workCompleted: (.local, nil, nil)
         case .coordinationClientConnected, .clientBacklog, .clientHalfClosed, .peerBacklog,
-            .overdueClientReceived, .overloadChanged,
+            .overdueClientReceived, .overloadChanged, .clientDistrusted, .peerRefusedKey,
             .peerFailedTLS, .settingsReloaded, .vitalsMeasured, .sampleRequested,
             .seedResolved, .storageOutOfSpace, .diskMeasured, .diskProgressed, .storageFailed:
             unreachable("a virtual cluster sends no \(event)")

@@ -281,6 +281,16 @@ public struct PeeringInstance: Sendable {
         failGreeting(index, refusal, at: moment.monotonic, into: &directives)
     }
 
+    /// TLS has failed because the other side has another cluster secret. The shell closes the
+    /// connection.
+    public mutating func refusedKey(
+        _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
+    ) {
+        if endCall(connection, .otherSecret, into: &directives) { return }
+        guard let index = links.index(with: connection) ?? trials[connection]?.link else { return }
+        reject(connection, .wrongSecret(links[index].peer), at: moment, into: &directives)
+    }
+
     public mutating func received(
         _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment,
         into directives: inout [PeeringDirective]

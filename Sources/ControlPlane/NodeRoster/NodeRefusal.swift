@@ -38,7 +38,8 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
                 + " cluster may lack this node's data. To join it without that data, move the data"
                 + " directory away, and keep it"
         case .otherSecret(let seed):
-            "the seed \(seed) has another cluster secret: copy the secrets of a running node here"
+            "the seed \(seed) has another cluster secret: copy the secrets of a running node here,"
+                + " or correct the seeds if that is another cluster"
         case .oldFormat(let format):
             "the cluster writes format \(format.digits), in which this node cannot join it: upgrade"
                 + " the cluster first, and check that with \"clusterctl upgrade\""
@@ -52,8 +53,8 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
             "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum),"
                 + " but fewer while it waits for its upgrade"
         case .seedsHangUp:
-            "the seeds close each connection without an answer: they must be peer ports, with the"
-                + " same section tls, of nodes that run this release or the previous one"
+            "the seeds close each connection without an answer: they must be peer ports of"
+                + " nodes that run this release"
         }
     }
 }

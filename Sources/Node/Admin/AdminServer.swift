@@ -23,6 +23,8 @@ public struct AdminServer: Sendable {
         var current: (method: HTTPMethod, keepsAlive: Bool)?
         /// No more bytes are expected.
         var isEnded = false
+        /// Set if the network can read this connection. It then gets only what monitoring needs.
+        var refusal: String?
 
         fileprivate mutating func next() -> Arrival? {
             guard current == nil else { return nil }
@@ -116,6 +118,10 @@ public struct AdminServer: Sendable {
         timeouts.set(connection, atNanoseconds: (now + Self.firstTimeout).nanoseconds)
     }
 
+    public mutating func distrust(_ connection: ConnectionID, _ client: UntrustedClient) {
+        connections[connection]?.refusal = client.refusal
+    }
+
     /// The operator has stopped sending. The connection is closed once its complete requests are
     /// answered.
     public mutating func halfClosed(_ connection: ConnectionID) {
@@ -198,6 +204,9 @@ public struct AdminServer: Sendable {
             respond(.refusal(failure.status, "malformed", message), to: connection)
         case .request(let request):
             do throws(AdminAnswer) {
+                if let refusal = connections[connection]?.refusal, !isMonitoring(request) {
+                    throw AdminAnswer.refusal(403, "not_allowed", refusal)
+                }
                 return (connection, try operation(for: request, pages: pages, at: now.wall))
             } catch {
                 respond(error, to: connection)
@@ -334,12 +343,24 @@ public struct AdminServer: Sendable {
         if access == .anybody { return true }
         guard let given = request.bearerToken, !token.isEmpty else { return false }
         if ConstantTime.equal(Bytes(given), token) { return true }
-        // Compare the target as it was sent, undecoded, because that is what chose the operation.
-        if let metricsToken, request.target.text.prefix(while: { $0 != "?" }) == "/metrics" {
-            return ConstantTime.equal(Bytes(given), metricsToken)
-        }
+        if isScrape(request) { return true }
         guard let page = PageToken(claimedBy: given), page.permits(access), now < page.expires
         else { return false }
         return ConstantTime.equal(Bytes(given), Bytes(page.text(signedWith: token)))
     }
+
+    /// Whether the request is a health check, or asks for the metrics with their own token.
+    private func isMonitoring(_ request: HTTPRequest) -> Bool {
+        ["/healthz", "/readyz"].contains(request.undecodedPath) || isScrape(request)
+    }
+
+    private func isScrape(_ request: HTTPRequest) -> Bool {
+        guard let metricsToken, let given = request.bearerToken else { return false }
+        return request.undecodedPath == "/metrics" && ConstantTime.equal(Bytes(given), metricsToken)
+    }
+}
+
+extension HTTPRequest {
+    /// The path as it was sent, because that is what chooses the operation.
+    fileprivate var undecodedPath: Substring { target.text.prefix { $0 != "?" } }
 }

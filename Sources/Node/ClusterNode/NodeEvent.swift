@@ -17,6 +17,8 @@ public enum NodeEvent: Sendable {
     /// A client of the coordination service. `address` looks like `127.0.0.1:36880`. Its other
     /// events are those of any client.
     case coordinationClientConnected(ConnectionID, address: Bytes)
+    /// A client of the client port or the admin port is not trusted. This comes before its bytes.
+    indirect case clientDistrusted(ConnectionID, UntrustedClient)
     case clientReceived(ConnectionID, Bytes)
     /// Like `clientReceived`, for bytes that an overloaded shell has left unread for too long. The
     /// node refuses the chat messages in them, and serves all other requests.
@@ -37,6 +39,8 @@ public enum NodeEvent: Sendable {
     case peerDialFailed(ConnectionID, wasRefused: Bool)
     /// Says why the connection ends, before the event that reports its end.
     case peerFailedTLS(ConnectionID, reason: String)
+    /// Like `peerFailedTLS`, if the other side has another cluster secret.
+    case peerRefusedKey(ConnectionID)
     case peerReceived(ConnectionID, Bytes)
     /// How many bytes the peer's socket still has to send, whenever that changes.
     case peerBacklog(ConnectionID, bytes: Int)

@@ -22,6 +22,10 @@ extension NodeInstance {
         case .clientConnected(let connection, .chat(let client)):
             tellGatewayReadiness()
             gateway.call { $0.clientConnected(connection, from: client, at: moment, into: &$1) }
+        case .clientDistrusted(let connection, let client) where admin.read({ $0.has(connection) }):
+            admin.call { $0.distrust(connection, client) }
+        case .clientDistrusted(let connection, let client):
+            gateway.call { $0.clientDistrusted(connection, client, at: moment, into: &$1) }
         case .coordinationClientConnected(let connection, let address):
             coordinationConnected(connection, from: address, at: moment)
         case .clientReceived(let connection, let bytes) where coordination?.has(connection) == true:
@@ -63,7 +67,7 @@ extension NodeInstance {
             gateway.call { $0.clientHalfClosed(connection, at: moment, into: &$1) }
         case .clientBacklog, .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived,
             .peerBacklog, .peerClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
-            .peerFailedTLS, .settingsReloaded, .vitalsMeasured, .sampleRequested,
+            .peerFailedTLS, .peerRefusedKey, .settingsReloaded, .vitalsMeasured, .sampleRequested,
             .diskProgressed, .storageFailed, .workCompleted, .shutdownRequested, .seedResolved:
             break
         }

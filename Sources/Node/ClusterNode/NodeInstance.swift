@@ -164,10 +164,11 @@ public struct NodeInstance: Sendable {
             roster.call { $0.resolved(seed: seed, addressesCount: count) }
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
-            .clientHalfClosed, .clientClosed, .overdueClientReceived, .overloadChanged:
+            .clientHalfClosed, .clientClosed, .overdueClientReceived, .overloadChanged,
+            .clientDistrusted:
             handleClient(event, at: moment, into: &directives)
         case .peerAccepted, .peerDialled, .peerDialFailed, .peerFailedTLS, .peerReceived,
-            .peerBacklog, .peerClosed:
+            .peerBacklog, .peerClosed, .peerRefusedKey:
             peers.handle(event, at: moment)
         }
         dispatch(at: moment, into: &directives)

@@ -159,6 +159,8 @@ package struct PeerLinks: Sendable {
                 connection, wasRefused: wasRefused, at: moment, into: &directives.waiting)
         case .peerFailedTLS(let connection, let reason):
             instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
+        case .peerRefusedKey(let connection):
+            instance.refusedKey(connection, at: moment, into: &directives.waiting)
         case .peerReceived(let connection, let bytes):
             instance.received(connection, bytes, at: moment, into: &directives.waiting)
         case .peerBacklog(let connection, let bytes):
@@ -167,7 +169,7 @@ package struct PeerLinks: Sendable {
             instance.closed(connection, at: moment, into: &directives.waiting)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
-            .settingsReloaded, .vitalsMeasured, .sampleRequested,
+            .settingsReloaded, .vitalsMeasured, .sampleRequested, .clientDistrusted,
             .diskProgressed, .storageFailed, .overdueClientReceived, .overloadChanged,
             .workCompleted, .shutdownRequested, .seedResolved:
             break

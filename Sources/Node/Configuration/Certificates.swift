@@ -28,8 +28,8 @@ public struct Certificates: Sendable {
         return trust
     }
 
-    /// Why other nodes or `clusterctl` refuse the certificate now; nil if they accept it, or do not
-    /// use TLS.
+    /// Why other nodes or the `clusterctl` of release 0.9 refuse the certificate now; nil if they
+    /// accept it, or do not check it. They check it only until the upgrade is finished.
     public func misfit(for node: NodeConfiguration, nodesCount: Int) -> String? {
         let hasPeers = files.required.contains(.peer) && nodesCount > 1
         guard hasPeers || files.required.contains(.admin),
@@ -41,16 +41,9 @@ public struct Certificates: Sendable {
         return "\(condition)\(checker) \(files.certificate) for \(node.host): \(failure)"
     }
 
-    /// Why these certificates must not replace `old`: a peer or a client that accepts `old` now
-    /// would refuse them. Nil if there is no such reason.
-    public func objection(
-        toReplacing old: Certificates, on node: NodeConfiguration, nodesCount: Int
-    ) -> String? {
-        if let misfit = misfit(for: node, nodesCount: nodesCount),
-            old.misfit(for: node, nodesCount: nodesCount) == nil
-        {
-            return misfit
-        }
+    /// Why these certificates must not replace `old`: a client that accepts `old` now would refuse
+    /// them. Nil if there is no such reason.
+    public func objection(toReplacing old: Certificates, on node: NodeConfiguration) -> String? {
         for host in [node.host] + [node.publicHost].compactMap({ $0 }) {
             for client in Client.allCases {
                 if let failure = failure(as: host, before: client),

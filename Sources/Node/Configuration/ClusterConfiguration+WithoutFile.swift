@@ -12,20 +12,4 @@ extension ClusterConfiguration {
             cluster: "", stateDirectory: "", secretDirectory: "", nodes: [node], shardsCount: 1,
             replicas: 3, settings: ClusterSettings())
     }
-
-    /// Makes a tool use TLS on the admin ports.
-    ///
-    /// - Parameter authority: the path of the trusted certificate authority. It replaces that of
-    ///   the configuration file. With neither, the system's authorities are trusted.
-    public mutating func requireAdminTLS(trusting authority: String?) {
-        var changed = tls ?? TLSConfiguration()
-        changed.required.insert(.admin)
-        changed.authority = authority ?? changed.authority
-        tls = changed
-    }
-}
-
-extension TLSConfiguration {
-    /// A configuration without a certificate, for a tool.
-    fileprivate init() { (certificate, key) = ("", "") }
 }

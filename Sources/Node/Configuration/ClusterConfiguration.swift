@@ -24,6 +24,7 @@ public struct ClusterConfiguration: Sendable {
     public var replicas: Int
     public var settings: ClusterSettings
     public var tls: TLSConfiguration?
+    public var trustedNetworks: TrustedNetworks = TrustedNetworks()
     /// The outgoing proxy, without its password, which `loadProxy` adds.
     var proxy: HTTPProxy?
 
@@ -39,12 +40,19 @@ public struct ClusterConfiguration: Sendable {
         return proxy
     }
 
+    /// Whether `tls.required` names the port. That counts only until the upgrade is finished.
     public func requiresTLS(on port: NodePort) -> Bool { tls?.required.contains(port) == true }
 
-    /// The nodes that take log-ins from a network in plain text.
-    public var nodesWithPlainLogIns: [NodeID] {
-        guard !requiresTLS(on: .client) else { return [] }
-        return nodes.filter { !HostName.isLoopback($0.bindHost ?? $0.host) }.map(\.id)
+    /// The nodes whose client, admin or coordination port other machines can reach.
+    public var nodesBeyondLoopback: [NodeID] {
+        nodes.filter { ![$0.bindHost ?? $0.host, $0.adminHost].allSatisfy(HostName.isLoopback) }
+            .map(\.id)
+    }
+
+    /// The scheme with which a browser reaches the node's admin port.
+    public func adminScheme(of node: NodeConfiguration) -> String {
+        let isRemote: Bool = !HostName.isLoopback(node.adminHost)
+        return requiresTLS(on: .admin) || tls != nil && isRemote ? "https" : "http"
     }
 
     /// How long to wait for a node after SIGTERM, if it has the maximum number of clients. A

@@ -48,6 +48,7 @@ struct ConfigurationReader {
         let replicas = root.integerIfAny(
             "replicas", 1...Int64(Limits.votersMaximum), unit: "replicas")
         let tls = TLSConfiguration(from: &root, paths: paths)
+        let trustedNetworks = TrustedNetworks(from: &root)
         let seeds = seeds()
         var nodes = nodes(state: state, hasSeeds: !seeds.isEmpty)
         for index in nodes.indices { nodes[index].hasTLS = tls != nil }
@@ -62,7 +63,8 @@ struct ConfigurationReader {
             cluster: cluster, stateDirectory: state,
             secretDirectory: secrets ?? Path.join(state, "secrets"),
             nodes: nodes.sorted { $0.id < $1.id }, seeds: seeds, shardsCount: Int(shards ?? 4),
-            replicas: Int(replicas ?? 3), settings: settings, tls: tls, proxy: proxy)
+            replicas: Int(replicas ?? 3), settings: settings, tls: tls,
+            trustedNetworks: trustedNetworks, proxy: proxy)
         guard root.problems.isEmpty else {
             throw ConfigurationFailure(
                 problems: root.problems.sorted { $0.line < $1.line }.map {

@@ -18,8 +18,8 @@ public struct StartFiles: Sendable {
     /// The secrets that were read. They are complete only if `failures` is empty.
     public private(set) var secrets: NodeSecrets
     public private(set) var certificates: Certificates?
-    /// OpenSSL; nil unless a hook, which is an HTTP endpoint for events, has an `https` address.
-    public private(set) var hookLibrary: OpenSSL?
+    /// Nil if it cannot be loaded, which is one of the `failures`.
+    public private(set) var openSSL: OpenSSL?
     /// libcurl; nil unless a hook has the event `check`.
     public private(set) var checkLibrary: Curl?
     /// One for each push service that is on.
@@ -50,7 +50,7 @@ public struct StartFiles: Sendable {
         paths = reading.paths + keyFiles + (configuration.tls?.paths ?? [])
         failures = reading.failures.map { Failure(text: "\($0)", isMissing: $0.isMissing) }
         do throws(TLSFailure) {
-            if node.hooks.contains(where: \.address.usesTLS) { hookLibrary = try OpenSSL() }
+            openSSL = try OpenSSL()
             if let files = configuration.tls { certificates = try Certificates(files) }
         } catch {
             failures.append(Failure(text: "\(error)", isMissing: error.isMissing))

@@ -1,6 +1,6 @@
 public import SystemIO
 
-/// The certificates of the nodes. With them, every port accepts TLS.
+/// The certificates of the nodes. With them, apps, browsers and Prometheus can use TLS.
 public struct TLSConfiguration: Hashable, Sendable {
     /// The absolute path of the certificate's PEM file.
     public var certificate: String
@@ -9,7 +9,8 @@ public struct TLSConfiguration: Hashable, Sendable {
     /// The PEM file of the authority that signs the nodes' certificates; nil for the system's
     /// authorities.
     public var authority: String?
-    /// The ports that refuse plain text. Nodes and `clusterctl` use TLS for these.
+    /// The ports that refuse plain text until the upgrade from release 0.9 is finished. With
+    /// `peer`, nodes dial each other with certificates until then.
     public var required: Set<NodePort> = []
 
     public var paths: [String] { [certificate, key] + (authority.map { [$0] } ?? []) }

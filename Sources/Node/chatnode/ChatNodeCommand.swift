@@ -37,7 +37,8 @@ enum ChatNodeCommand {
                              cluster that has given way to an older one
 
         The log goes to standard error. After SIGHUP the node reads FILE again and goes on: the
-        limits in "gateway" and the secret "bucket" count at once, all else at the next start.
+        limits in "gateway", "trustedNetworks" and the secret "bucket" count at once, all else at
+        the next start.
 
         When a majority of the coordination group (g0) is lost for good, no node serves clients.
         Compare g0 on the nodes that are left ("clusterctl groups --json": highest last_term, then
@@ -84,7 +85,7 @@ enum ChatNodeCommand {
         // reading the files, so that a change in between is noticed too.
         let certificateVersions = configuration.tls?.versions ?? []
         let files = StartFiles(of: configuration)
-        guard files.failures.isEmpty else {
+        guard files.failures.isEmpty, let openSSL = files.openSSL else {
             refuse(files.failures.map(\.text).joined(separator: "\n"), arguments)
         }
         for text in files.warnings { printer.print(ShellObservation.secretWarning(reason: text)) }
@@ -100,8 +101,7 @@ enum ChatNodeCommand {
         printer.print(
             ShellObservation.configurationRead(
                 path: file.path, nodesCount: share.nodesCount, processors: share.processorsCount))
-        var settings = shellSettings(node, of: configuration, share, arguments)
-        settings.tls = files.hookLibrary
+        var settings = shellSettings(node, of: configuration, share, arguments, tls: openSSL)
         settings.curl = files.checkLibrary
         settings.push = files.push
         settings.mail = files.mail
@@ -152,7 +152,7 @@ enum ChatNodeCommand {
 
     private static func shellSettings(
         _ node: NodeConfiguration, of configuration: ClusterConfiguration, _ share: MachineShare,
-        _ arguments: ChatNodeArguments
+        _ arguments: ChatNodeArguments, tls: OpenSSL
     ) -> ShellSettings {
         let addresses: [(NodePort, SocketAddress)]
         do throws(MissingAddress) {
@@ -168,7 +168,7 @@ enum ChatNodeCommand {
             dataDirectory: Folder(node.dataDirectory),
             passwordCost: configuration.settings.passwords.hashCost,
             log: arguments.log, descriptors: descriptorBudget(configuration, threads, arguments),
-            threads: threads, share: share)
+            threads: threads, share: share, tls: tls)
     }
 
     /// Raises the limit of file descriptors, and divides it between clients and the node's other

@@ -35,6 +35,12 @@ public struct FileInspection: Sendable {
     private let clusterSecret: Bytes
     private var certificates: Certificates?
 
+    /// Whether the upgrade from release 0.9 is unfinished, so that `tls.required` and the
+    /// certificates still decide whether this node can connect to the others.
+    public var needsOldLinks = false {
+        didSet { if needsOldLinks != oldValue { due = Instant(nanoseconds: 0) } }
+    }
+
     /// The versions of the files from which `certificates` were read.
     private var certificateVersions: [FileVersion?]
     /// Why the certificates on the disk are not in use.
@@ -86,14 +92,22 @@ public struct FileInspection: Sendable {
         guard found != certificateVersions else { return [] }
         do throws(TLSFailure) {
             let new = try Certificates(files)
-            refusal = new.objection(
-                toReplacing: old, on: node, nodesCount: running.nodesCountMinimum)
+            let misfitOfNew = misfit(of: new, for: node, in: running)
+            refusal =
+                (misfit(of: old, for: node, in: running) == nil ? misfitOfNew : nil)
+                ?? new.objection(toReplacing: old, on: node)
             if refusal == nil { (certificates, certificateVersions) = (new, found) }
         } catch {
             refusal = "\(error)"
         }
         guard let refusal else { return [.certificatesReloaded] }
         return refusal == former ? [] : [.certificatesUnusable(reason: refusal)]
+    }
+
+    private func misfit(
+        of certificates: Certificates?, for node: NodeConfiguration, in file: ClusterConfiguration
+    ) -> String? {
+        needsOldLinks ? certificates?.misfit(for: node, nodesCount: file.nodesCountMinimum) : nil
     }
 
     private var certificatesInUse: [CertificateInUse] {
@@ -129,9 +143,7 @@ public struct FileInspection: Sendable {
         guard let nextNode = next.node(node.id) else {
             return found + ["\(file.path) has no node \(node.id.digits)"]
         }
-        if let misfit = files.certificates?.misfit(
-            for: nextNode, nodesCount: next.nodesCountMinimum)
-        {
+        if let misfit = misfit(of: files.certificates, for: nextNode, in: next) {
             found.append(misfit)
         }
         if let refusal, next.tls == running.tls, !found.contains(refusal) { found.append(refusal) }
@@ -144,12 +156,13 @@ public struct FileInspection: Sendable {
         if next.cluster != running.cluster {
             found.append("names the cluster \(next.cluster), but its name is \(running.cluster)")
         }
-        if running.nodesCountMinimum > 1, next.requiresTLS(on: .peer), running.tls == nil {
+        guard needsOldLinks, running.nodesCountMinimum > 1 else { return found }
+        if next.requiresTLS(on: .peer), running.tls == nil {
             found.append(
-                "requires TLS of peers, but they run without it: first restart each node with the"
-                    + " section tls, but without \"required\"")
+                "requires TLS of peers, but they run without it: remove \"required\", and finish"
+                    + " the upgrade, which encrypts all links")
         }
-        if running.nodesCountMinimum > 1, running.requiresTLS(on: .peer), next.tls == nil {
+        if running.requiresTLS(on: .peer), next.tls == nil {
             found.append("has no section tls, but the running nodes require TLS of their peers")
         }
         return found

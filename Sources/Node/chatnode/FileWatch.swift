@@ -29,9 +29,9 @@ struct FileWatch {
     }
 
     /// Starts an inspection, unless one is running. Call it once a second.
-    mutating func ask(at now: Instant) {
+    mutating func ask(at now: Instant, needsOldLinks: Bool) {
         secondsWaited = isLooking ? secondsWaited + 1 : 0
-        if !isLooking { worker.tasks.post(now) }
+        if !isLooking { worker.tasks.post((now, needsOldLinks)) }
         isLooking = true
     }
 
@@ -44,7 +44,7 @@ struct FileWatch {
 
 /// The thread that runs the inspections.
 final class FileWorker: ThreadBody {
-    let tasks: Mailbox<Instant>
+    let tasks: Mailbox<(now: Instant, needsOldLinks: Bool)>
     /// The initial state of the inspection. The thread goes on with a copy that only it changes.
     private let first: FileInspection
     private let results: Mailbox<ShellMessage>
@@ -57,10 +57,13 @@ final class FileWorker: ThreadBody {
 
     func run() {
         var inspection = first
-        var times = ContiguousArray<Instant>()
+        var received = ContiguousArray<(now: Instant, needsOldLinks: Bool)>()
         while true {
-            tasks.receive(into: &times)
-            for now in times { results.post(.filesInspected(inspection.look(at: now))) }
+            tasks.receive(into: &received)
+            for task in received {
+                inspection.needsOldLinks = task.needsOldLinks
+                results.post(.filesInspected(inspection.look(at: task.now)))
+            }
         }
     }
 }

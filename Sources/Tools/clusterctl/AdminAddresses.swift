@@ -13,10 +13,8 @@ struct AdminAddresses {
     }
 
     let endpoints: [PeerEndpoint]
-    /// Whether the addresses begin with `https://`; nil if no address has a scheme.
-    let usesTLS: Bool?
 
-    /// Reads a list such as `10.0.0.1,https://n2.chat.example:9082`.
+    /// Reads a list such as `10.0.0.1,n2.chat.example:9082`. A scheme before an address is ignored.
     ///
     /// - Parameter source: the option or the variable, for messages.
     init(_ text: String, from source: String) throws(ControlFailure) {
@@ -30,7 +28,6 @@ struct AdminAddresses {
             throw .usage("\(source) must have 1 to \(ClusterConfiguration.nodesMaximum) addresses")
         }
         var endpoints: [PeerEndpoint] = []
-        var schemes: Set<String> = []
         for part in parts {
             let scheme = ["http://", "https://"].first { part.lowercased().hasPrefix($0) }
             let rest = part.dropFirst(scheme?.count ?? 0).dropLast(part.hasSuffix("/") ? 1 : 0)
@@ -39,13 +36,11 @@ struct AdminAddresses {
             else {
                 throw .usage(
                     "\(source): \"\(part)\" is no address of an admin port,"
-                        + " such as 10.0.0.1:9081, https://n1.chat.example or [::1]:9081")
+                        + " such as 10.0.0.1:9081, n1.chat.example or [::1]:9081")
             }
             endpoints.append(endpoint)
-            if let scheme { schemes.insert(scheme) }
         }
-        guard schemes.count <= 1 else { throw .usage("\(source) mixes http:// and https://") }
-        (self.endpoints, usesTLS) = (endpoints, schemes.first.map { $0 == "https://" })
+        self.endpoints = endpoints
     }
 
     /// Asks all addresses for the node list. For a node that answers, the result has the address at
@@ -94,7 +89,7 @@ struct AdminAddresses {
         for timeout in Set([min(client.timeout, AdminEndpoints.rosterTimeout), client.timeout])
             .sorted()
         {
-            let limited = AdminClient(token: client.token, trust: client.trust, timeout: timeout)
+            let limited = AdminClient(token: client.token, key: client.key, timeout: timeout)
             let answers = try limited.ask(addresses, AdminRoutes.roster().request)
             let responses = NodeResponses(answers) { answer throws(AdminCallFailure) in
                 Found(
@@ -112,7 +107,7 @@ struct AdminAddresses {
     }
 
     /// Resolves the host names. A name may stand for many nodes, so the result has an element for
-    /// each of its IP addresses. `host` stays the name, which the certificate must have.
+    /// each of its IP addresses.
     private func resolved(
         like model: NodeConfiguration
     ) -> (addresses: [NodeConfiguration], failures: [String]) {

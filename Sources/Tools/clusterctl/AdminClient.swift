@@ -8,8 +8,8 @@ import SystemIO
 struct AdminClient {
     /// The admin token from the cluster's secrets. It proves that the caller is an operator.
     let token: String
-    /// The certificates to trust; nil if the admin ports use no TLS.
-    let trust: TLSTrust?
+    /// The pre-shared key for TLS; nil for a health probe, which has no secret.
+    let key: TLSKey?
     let timeout: Duration
 
     /// - Returns: an answer for each of `nodes`, ascending by node.
@@ -63,7 +63,7 @@ struct AdminClient {
         let tls: TLSSession?
         do {
             address = try SocketAddress(resolving: node.adminHost, port: node.adminPort)
-            tls = try trust.map { try TLSSession(to: node.host, trusting: $0) }
+            tls = try key.map { try TLSSession(offering: $0) }
         } catch { throw .notReached("\(error)") }
         let request = HTTPRequest(
             method: adminRequest.method == .post ? .post : .get, target: target,

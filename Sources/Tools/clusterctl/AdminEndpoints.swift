@@ -33,13 +33,17 @@ struct AdminEndpoints {
     /// The node of `--node`; nil without that option.
     private let chosen: NodeID?
     private let token: String
-    private let trust: TLSTrust?
+    /// The pre-shared key for TLS, which is derived from `token`.
+    let key: TLSKey
     /// If set, it replaces both `nodeTimeout` and `groupTimeout`.
     private var timeout: Duration?
 
     /// - Parameter timeout: how long a node may take to answer; nil for the defaults.
     init(_ access: ClusterAccess, only node: NodeID?, timeout: Duration?) throws(ControlFailure) {
-        (configuration, token, trust) = (access.configuration, try access.token(), access.trust)
+        (configuration, token) = (access.configuration, try access.token())
+        do throws(TLSFailure) {
+            key = try TLSKey(.admin, secret: Bytes(token), OpenSSL())
+        } catch { throw .usage("\(error)") }
         (chosen, allNodes, self.timeout) = (node, configuration.nodes, timeout)
         file = access.hasFile ? access.file : nil
         let named = configuration.nodes.filter { $0.id == node }
@@ -48,7 +52,7 @@ struct AdminEndpoints {
             try followRoster()
             return
         }
-        let client = AdminClient(token: token, trust: trust, timeout: timeout ?? Self.nodeTimeout)
+        let client = AdminClient(token: token, key: key, timeout: timeout ?? Self.nodeTimeout)
         let found = try addresses.findNodes(like: configuration.nodes[0], with: client)
         (configuration.nodes, roster, clusterID) = (found.nodes, found.roster, found.id)
         try chooseNodes()
@@ -120,7 +124,7 @@ struct AdminEndpoints {
     func ask<Answer>(
         _ node: NodeConfiguration, each calls: [AdminCall<Answer>]
     ) throws(ControlFailure) -> [NodeAnswer] {
-        let client = AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
+        let client = AdminClient(token: token, key: key, timeout: timeout ?? Self.groupTimeout)
         return try client.ask(node, each: calls.map(\.request)).map {
             $0.checked(against: clusterID)
         }
@@ -130,7 +134,7 @@ struct AdminEndpoints {
         _ request: AdminRequest, to nodes: [NodeConfiguration], timeout: Duration
     ) throws(ControlFailure) -> [NodeAnswer] {
         let wrongNodes = request.method == .get ? [] : try requireOneCluster()
-        let client = AdminClient(token: token, trust: trust, timeout: timeout)
+        let client = AdminClient(token: token, key: key, timeout: timeout)
         let answers = try client.ask(
             nodes.filter { !wrongNodes.map(\.node.id).contains($0.id) }, request)
         let skipped = wrongNodes.filter { nodes.map(\.id).contains($0.node.id) }
@@ -143,7 +147,7 @@ struct AdminEndpoints {
     ///
     /// - Returns: a failure for each address at which the wrong node of this cluster answers.
     @discardableResult func requireOneCluster() throws(ControlFailure) -> [NodeAnswer] {
-        let client = AdminClient(token: token, trust: trust, timeout: Self.rosterTimeout)
+        let client = AdminClient(token: token, key: key, timeout: Self.rosterTimeout)
         return try addressCheck.run(client, on: allNodes)
     }
 

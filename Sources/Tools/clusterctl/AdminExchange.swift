@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Configuration
 import HTTPWire
@@ -56,11 +57,17 @@ final class AdminExchange {
     func answer(after timeout: Duration) -> NodeAnswer {
         let late = "\(address) did not answer within \(timeout)"
         switch phase {
-        case .connecting: return NodeAnswer(node: node, outcome: .failure(.notReached(late)))
-        case .open:
-            return NodeAnswer(node: node, outcome: .failure(.noAnswer(late + warning)))
+        case .connecting, .open:
+            let failure: AdminCallFailure = isUnsent ? .notReached(late) : .noAnswer(late + warning)
+            return NodeAnswer(node: node, outcome: .failure(failure))
         case .ended(let outcome): return NodeAnswer(node: node, outcome: outcome)
         }
+    }
+
+    /// Whether the node cannot have received the request. TLS holds it back until the handshake has
+    /// ended.
+    private var isUnsent: Bool {
+        if case .connecting = phase { true } else { tls?.hasUnsent == true }
     }
 
     /// Warns that an unanswered change may have been carried out.
@@ -88,6 +95,9 @@ final class AdminExchange {
             }
         } catch let failure as SystemCallFailure {
             fail("\(failure.call) \(address): \(failure.reason)")
+        } catch let failure as TLSFailure where failure.isWrongKey {
+            let refusal = AdminError(code: "unauthenticated", message: "\(failure)")
+            phase = .ended(.failure(.refused(status: 401, refusal)))
         } catch {
             fail("\(address): \(error)")
         }
@@ -112,9 +122,11 @@ final class AdminExchange {
     private func fail(_ reason: String) {
         if case .connecting = phase {
             phase = .ended(.failure(.notReached("\(reason). Is the node running?")))
-        } else if tls?.hasUnsent == true {
-            // TLS still holds the request, so the node cannot have received it.
-            phase = .ended(.failure(.notReached(reason)))
+        } else if isUnsent {
+            let advice =
+                "Is this a node's admin port? If the node runs 0.9, use the clusterctl of 0.9 until"
+                + " all nodes run \(Release.version)"
+            phase = .ended(.failure(.notReached("\(reason). \(advice)")))
         } else {
             phase = .ended(.failure(.noAnswer(reason + warning)))
         }

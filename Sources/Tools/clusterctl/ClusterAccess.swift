@@ -1,15 +1,12 @@
 import Configuration
-import SystemIO
 
 /// What a command needs to reach the admin ports: from the flags, else from the configuration file
 /// or the environment.
 struct ClusterAccess {
     /// The configuration file's content, or the defaults if there is no file.
-    private(set) var configuration: ClusterConfiguration
+    let configuration: ClusterConfiguration
     /// The addresses of `--address`, which replace the nodes of `configuration`.
     let addresses: AdminAddresses?
-    /// The certificates to trust; nil if the admin ports use no TLS.
-    let trust: TLSTrust?
     /// False if only an address is given, and no configuration file.
     let hasFile: Bool
     /// The path of the configuration file. It is not read unless `hasFile` is true.
@@ -27,21 +24,6 @@ struct ClusterAccess {
         // Ignore the environment if there is a configuration file. The file names its own secrets,
         // and the variables may have been set for another cluster.
         tokenInEnvironment = hasFile ? nil : GlobalOptions.variable("ROOKERY_TOKEN")
-        let authority =
-            options.authority ?? (hasFile ? nil : GlobalOptions.variable("ROOKERY_AUTHORITY"))
-        if authority != nil || addresses?.usesTLS == true {
-            configuration.requireAdminTLS(trusting: authority)
-        }
-        guard configuration.requiresTLS(on: .admin) else {
-            trust = nil
-            return
-        }
-        guard addresses?.usesTLS != false else {
-            throw .usage("the address has http://, but the authority or the file asks for TLS")
-        }
-        do throws(TLSFailure) {
-            trust = try TLSTrust(OpenSSL(), file: configuration.tls?.authority)
-        } catch { throw .usage("\(error)") }
     }
 
     private static func file(of options: GlobalOptions) throws(ControlFailure)

@@ -9,7 +9,6 @@ struct GlobalOptions {
         .init("--config", "FILE", help: "the cluster's configuration (default: \(defaultConfig))"),
         .init("--address", "HOSTS", help: "admin ports in place of a file, such as 10.0.0.1:9081"),
         .init("--token-file", "FILE", help: "the admin token: the file \"admin\" of the secrets"),
-        .init("--authority", "FILE", help: "use TLS, and trust the certificates in this file"),
         .init("--node", "ID", help: "query this node alone"),
         .init(
             "--timeout", "SECONDS", help: "how long a node may take to answer (default: 5 to 60)"),
@@ -34,8 +33,6 @@ struct GlobalOptions {
     /// does not stop commands that need no cluster.
     let address: (text: String, source: String)?
     let tokenFile: String?
-    /// The file of `--authority`, with the certificates to trust.
-    let authority: String?
     let node: NodeID?
     /// Nil for the default, which depends on the request.
     private(set) var timeout: Duration?
@@ -50,7 +47,6 @@ struct GlobalOptions {
             ?? inEnvironment.map { ($0, "ROOKERY_ADDRESS") }
         hasFile = named != nil || address == nil
         tokenFile = arguments.options["--token-file"]
-        authority = arguments.options["--authority"]
         node = try arguments.id("--node", "a node's number")
         timeout = try arguments.seconds("--timeout")
         printsJSON = arguments.has("--json")

@@ -4,8 +4,8 @@ struct HelpText {
     let globalOptions: [CommandDescription.Option]
 
     private static let footer = """
-        Without --config, ROOKERY_ADDRESS, ROOKERY_TOKEN (the token itself) and ROOKERY_AUTHORITY
-        stand for their options. SECONDS may also be a time such as 5m.
+        Without --config, ROOKERY_ADDRESS and ROOKERY_TOKEN (the token itself) stand for their
+        options. SECONDS may also be a time such as 5m.
 
         exit status: 0 no problem found; 1 problem found or request rejected; 2 wrong arguments,
         configuration or secrets; 3 no node answered.

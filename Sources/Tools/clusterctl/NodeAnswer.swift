@@ -57,10 +57,6 @@ struct NodeAnswer {
         alsoWith status: Int? = nil, _ decode: (Bytes) throws(AdminFailure) -> Value
     ) throws(AdminCallFailure) -> Value {
         let response = try outcome.get()
-        if response.status == 400, response.body.text?.hasPrefix("This port requires TLS") == true {
-            throw .unreadable(
-                "the port requires TLS: add --authority FILE, or put https:// before the address")
-        }
         let refusal: AdminError
         do throws(AdminFailure) {
             if (200...299).contains(response.status) || response.status == status {

@@ -41,13 +41,7 @@ struct UserCalls {
         // Check the cluster through the admin ports, because client ports do not say which cluster
         // they belong to.
         try endpoints.requireOneCluster()
-        var trust: TLSTrust?
-        if endpoints.configuration.requiresTLS(on: .client) {
-            do throws(TLSFailure) {
-                trust = try TLSTrust(OpenSSL(), file: endpoints.configuration.tls?.authority)
-            } catch { throw .usage("\(error)") }
-        }
-        client = AdminClient(token: token, trust: trust, timeout: timeout ?? .seconds(12))
+        client = AdminClient(token: token, key: endpoints.key, timeout: timeout ?? .seconds(12))
     }
 
     /// Makes a call, with retries, so use it only for idempotent calls. The caller decides what a
@@ -99,7 +93,7 @@ struct UserCalls {
             let request = HTTPRequest(
                 method: call.method, target: try HTTPTarget(call.target), host: "\(address)",
                 headers: headers, body: call.body)
-            let tls = try client.trust.map { try TLSSession(to: node.host, trusting: $0) }
+            let tls = try client.key.map { try TLSSession(offering: $0) }
             exchange = try AdminExchange(node, at: address, request, tls: tls)
         } catch { return .failure(.notReached("\(error)")) }
         try client.run([exchange])

@@ -7,10 +7,11 @@ public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public var isMissing = false
     /// A certificate is not valid yet or has expired, by this machine's clock.
     public var dependsOnClock = false
+    /// The two sides have different secrets for their `TLSKey`.
+    public var isWrongKey = false
 }
 
-/// The calls of the system's OpenSSL 3 or 4. It is loaded at run time, so programs that use no TLS
-/// run without it.
+/// The calls of the system's OpenSSL 3 or 4, which is loaded at run time.
 ///
 /// Each function is a property here, and `init` shows its name in C.
 public struct OpenSSL: Sendable {
@@ -20,12 +21,21 @@ public struct OpenSSL: Sendable {
     /// Source: OPENSSL_INIT_NO_ATEXIT in openssl/crypto.h.
     private static let noCleanupAtExit: UInt64 = 0x8_0000
     private static let noPassphrase: StaticString = ""
+    /// Source: ERR_REASON_MASK in openssl/err.h.
+    private static let reasonMask: UInt = 0x7F_FFFF
+    /// What a wrong pre-shared key causes. The server finds that the "binder does not verify". The
+    /// client gets the alert illegal_parameter or decrypt_error, by the server's version.
+    ///
+    /// Source: openssl/sslerr.h; RFC 8446 §6.2.
+    private static let reasonsOfWrongKey: [UInt] = [253, 1_047, 1_051]
 
     let method: @convention(c) () -> Object
     let newContext: @convention(c) (Object) -> Object
     let freeContext: @convention(c) (Object) -> Void
     let controlContext: @convention(c) (Object, Int32, Int, Object) -> Int
     let setCiphers: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
+    let setSuites: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
+    let setTicketsCount: @convention(c) (Object, Int) -> Int32
     let useCertificate: @convention(c) (Object, Object) -> Int32
     let useKey: @convention(c) (Object, Object) -> Int32
     let checkKey: @convention(c) (Object) -> Int32
@@ -73,6 +83,7 @@ public struct OpenSSL: Sendable {
     let readBuffer: @convention(c) (Object, UnsafeMutableRawPointer?, Int32) -> Int32
     let writeBuffer: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
     let clearErrors: @convention(c) () -> Void
+    private let firstError: @convention(c) () -> UInt
     private let nextError: @convention(c) () -> UInt
     private let errorText: @convention(c) (UInt) -> UnsafePointer<CChar>?
 
@@ -91,6 +102,8 @@ public struct OpenSSL: Sendable {
         freeContext = try find("SSL_CTX_free")
         controlContext = try find("SSL_CTX_ctrl")
         setCiphers = try find("SSL_CTX_set_cipher_list")
+        setSuites = try find("SSL_CTX_set_ciphersuites")
+        setTicketsCount = try find("SSL_CTX_set_num_tickets")
         useCertificate = try find("SSL_CTX_use_certificate")
         useKey = try find("SSL_CTX_use_PrivateKey")
         checkKey = try find("SSL_CTX_check_private_key")
@@ -138,6 +151,7 @@ public struct OpenSSL: Sendable {
         readBuffer = try find("BIO_read")
         writeBuffer = try find("BIO_write")
         clearErrors = try find("ERR_clear_error")
+        firstError = try find("ERR_peek_error")
         nextError = try find("ERR_get_error")
         errorText = try find("ERR_reason_error_string")
         // Turn off OpenSSL's cleanup at exit, because other threads may still be inside the library
@@ -156,6 +170,9 @@ public struct OpenSSL: Sendable {
         // Without a passphrase OpenSSL would ask at the terminal, and wait.
         return decoder(buffer, nil, nil, Self.noPassphrase.utf8Start)
     }
+
+    /// Whether this thread's first error is one that a wrong pre-shared key causes.
+    var suggestsWrongKey: Bool { Self.reasonsOfWrongKey.contains(firstError() & Self.reasonMask) }
 
     /// Takes this thread's errors. The first one is the cause.
     func takeFailure(_ subject: String = "TLS") -> TLSFailure {

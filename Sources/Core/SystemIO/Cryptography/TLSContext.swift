@@ -7,6 +7,8 @@ final class TLSContext {
     private static let setSessionCache: Int32 = 44
     private static let setLowestVersion: Int32 = 123
     private static let version12 = 0x303
+    private static let version13 = 0x304
+    private static let setGroups: Int32 = 92
 
     let library: OpenSSL
     let object: OpaquePointer
@@ -24,6 +26,21 @@ final class TLSContext {
     }
 
     deinit { library.freeContext(object) }
+
+    /// Fixes all that the system's settings could choose for a handshake with a `TLSKey`.
+    func allowOnlyPreSharedKeys() throws(TLSFailure) {
+        try expect(
+            library.controlContext(object, Self.setLowestVersion, Self.version13, nil), "TLS")
+        // OpenSSL binds the key to SHA-256. A server with a certificate would choose a suite with
+        // SHA-384 if it could, and then ignore the key.
+        try expect(library.setSuites(object, "TLS_AES_128_GCM_SHA256"), "TLS")
+        // With P-384, which some systems prefer, a handshake costs ten times as much.
+        let result = "X25519".withCString {
+            library.controlContext(object, Self.setGroups, 0, OpaquePointer($0))
+        }
+        try expect(result, "TLS")
+        try expect(library.setTicketsCount(object, 0), "TLS")
+    }
 
     fileprivate func expect(_ result: some BinaryInteger, _ failure: String) throws(TLSFailure) {
         guard result == 1 else { throw library.takeFailure(failure) }

@@ -25,7 +25,7 @@ public final class TLSSession {
     private let library: OpenSSL
     private let session: OpaquePointer
     /// Kept alive here, because OpenSSL has a pointer to the keys.
-    private var tickets: TLSTicketKeys?
+    private var keys: SessionKeys?
     private var unsent = ByteWriter()
     /// What OpenSSL has written since the last `takeOutgoing`.
     private var encrypted = ByteWriter()
@@ -43,7 +43,7 @@ public final class TLSSession {
         self.session = session
     }
 
-    /// The server's end.
+    /// The end of a server with a certificate.
     ///
     /// - Parameter tickets: for TLS 1.3. Sessions of TLS 1.2 get no ticket.
     public convenience init(
@@ -51,13 +51,32 @@ public final class TLSSession {
     ) throws(TLSFailure) {
         try self.init(identity.context)
         library.beServer(session)
-        self.tickets = tickets
-        guard try TicketCalls.loaded.get().use(tickets, in: session) else {
-            throw library.takeFailure()
-        }
+        keys = try SessionKeys(key: nil, tickets: tickets, in: session, library)
     }
 
-    /// The client's end.
+    /// The end of a server that accepts clients with `key`, and shows all others its certificate,
+    /// if it has one.
+    public convenience init(
+        accepting key: TLSKey, orAs identity: TLSIdentity?, tickets: TLSTicketKeys = .ofThisProcess
+    ) throws(TLSFailure) {
+        try self.init(identity?.context ?? key.context)
+        library.beServer(session)
+        keys = try SessionKeys(key: key, tickets: tickets, in: session, library)
+        try KeyCalls.loaded.get().acceptKey(in: session)
+    }
+
+    /// The end of a client that talks only to a server with the same key.
+    public convenience init(offering key: TLSKey) throws(TLSFailure) {
+        try self.init(key.context)
+        library.beClient(session)
+        // A server may ignore the key and show a certificate. Without this check any certificate
+        // would do. With it none does, because the key's context trusts no authority.
+        library.setVerify(session, Self.verifyPeer, nil)
+        keys = try SessionKeys(key: key, tickets: nil, in: session, library)
+        try KeyCalls.loaded.get().offerKey(in: session)
+    }
+
+    /// The end of a client that verifies the server's certificate.
     ///
     /// - Parameter host: the name or the IP address that the server's certificate must have.
     public convenience init(to host: String, trusting trust: TLSTrust) throws(TLSFailure) {
@@ -190,7 +209,9 @@ public final class TLSSession {
         let outcome = library.outcome(session, result)
         isEnded = outcome == Self.hasEnded
         if isEnded || outcome == Self.wantsRead { return false }
-        let failure = library.takeFailure()
+        let isWrongKey = keys?.key != nil && !isEstablished && library.suggestsWrongKey
+        var failure = library.takeFailure()
+        failure.isWrongKey = isWrongKey
         let verdict = library.verifyResult(session)
         guard verdict != 0, let text = library.verifyText(verdict) else { throw failure }
         let dependsOnClock = Self.verdictsOnDates.contains(verdict)

@@ -36,7 +36,6 @@ struct TicketCalls: Sendable {
 
     // Source: the macros of openssl/ssl.h.
     private static let ticketCallback: Int32 = 72
-    private static let applicationData: Int32 = 0
     private static let version13: Int32 = 0x304
     /// The size of an initialization vector of AES.
     private static let vectorBytes = 16
@@ -46,8 +45,6 @@ struct TicketCalls: Sendable {
 
     private let setCallback: @convention(c) (Object, Int32, Callback) -> Int
     private let setLifetime: @convention(c) (Object, Int) -> Int
-    private let setData: @convention(c) (Object, Int32, UnsafeRawPointer) -> Int32
-    private let data: @convention(c) (Object, Int32) -> UnsafeRawPointer?
     private let version: @convention(c) (Object) -> Int32
     private let beginCipher:
         @convention(c) (Object, Object, Object, UnsafeRawPointer, UnsafeRawPointer, Int32) -> Int32
@@ -59,8 +56,6 @@ struct TicketCalls: Sendable {
         let find = try OpenSSL.Symbols(of: OpenSSL.libraryName)
         setCallback = try find("SSL_CTX_callback_ctrl")
         setLifetime = try find("SSL_CTX_set_timeout")
-        setData = try find("SSL_set_ex_data")
-        data = try find("SSL_get_ex_data")
         version = try find("SSL_version")
         beginCipher = try find("EVP_CipherInit_ex")
         beginCode = try find("HMAC_Init_ex")
@@ -69,7 +64,7 @@ struct TicketCalls: Sendable {
     }
 
     /// Sets the tickets' lifetime and the callback that supplies their keys, and returns whether
-    /// that worked. Each TLS session of this context must then get its keys with `use`.
+    /// that worked. Each TLS session of this context must then have tickets in its `SessionKeys`.
     func install(in context: OpaquePointer) -> Bool {
         // The result is the former lifetime, not a status.
         _ = setLifetime(context, TLSTicketKeys.lifetimeSeconds)
@@ -85,18 +80,12 @@ struct TicketCalls: Sendable {
         return setCallback(context, Self.ticketCallback, callback) == 1
     }
 
-    /// The caller keeps `keys` as long as the session. Returns whether it worked.
-    func use(_ keys: TLSTicketKeys, in session: OpaquePointer) -> Bool {
-        setData(session, Self.applicationData, Unmanaged.passUnretained(keys).toOpaque()) == 1
-    }
-
     private func setKeys(for ticket: Ticket) -> Verdict {
-        guard let given = data(ticket.session, Self.applicationData) else { return .failed }
+        guard let keys = SessionKeys.of(ticket.session)?.tickets else { return .failed }
         // Source: RFC 9325 §3.4. A ticket of TLS 1.2 holds the session's own secret, and anybody
         // can record it. Whoever later stole the secret of `TLSTicketKeys` could decrypt that
         // traffic. So only TLS 1.3 has tickets.
         guard version(ticket.session) >= Self.version13 else { return .unknown }
-        let keys: TLSTicketKeys = Unmanaged.fromOpaque(given).takeUnretainedValue()
         let now = SystemClock.now().wall
         let name = UnsafeMutableRawBufferPointer(start: ticket.name, count: TLSTicketKeys.nameBytes)
         let found = ticket.isNew ? keys.current(at: now) : keys.find(Bytes(Array(name)), at: now)

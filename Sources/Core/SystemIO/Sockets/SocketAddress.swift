@@ -9,7 +9,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     private static let mappedPrefix: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]
 
     /// 4 or 16 bytes.
-    private let address: [UInt8]
+    let address: [UInt8]
     public let port: UInt16
 
     /// Parses an address such as `127.0.0.1` or `::1`. Nil for anything else, including host names.
@@ -43,10 +43,10 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
                     port: UInt16(bigEndian: value.sin_port))
             case AF_INET6:
                 let value = bytes.loadUnaligned(as: sockaddr_in6.self)
-                let whole = withUnsafeBytes(of: value.sin6_addr) { Array($0) }
                 return SocketAddress(
-                    address: whole.starts(with: Self.mappedPrefix) ? Array(whole[12...]) : whole,
-                    port: UInt16(bigEndian: value.sin6_port))
+                    address: withUnsafeBytes(of: value.sin6_addr) { Array($0) },
+                    port: UInt16(bigEndian: value.sin6_port)
+                ).unmapped
             default: return nil
             }
         }
@@ -65,6 +65,12 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     public var description: String { isIPv6 ? "[\(host)]:\(port)" : "\(host):\(port)" }
+
+    /// The IPv4 address, if this is its IPv6 form.
+    var unmapped: SocketAddress {
+        guard address.starts(with: Self.mappedPrefix) else { return self }
+        return SocketAddress(address: Array(address[Self.mappedPrefix.count...]), port: port)
+    }
 
     var withAnyPort: SocketAddress { SocketAddress(address: address, port: 0) }
 

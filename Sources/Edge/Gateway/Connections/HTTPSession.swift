@@ -56,6 +56,8 @@ struct HTTPSession: Sendable {
     var isForeignPage = false
     /// The conditional headers of the last request for an attachment.
     var conditions = HTTPConditions()
+    /// Nil if the connection comes from a trusted network.
+    var untrusted: UntrustedClient?
     /// The rate limits of the clients that share this connection, if it comes from a proxy.
     var rates = ProxiedRates()
     /// The route of the present request, for metrics.

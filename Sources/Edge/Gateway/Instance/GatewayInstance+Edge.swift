@@ -25,12 +25,30 @@ extension GatewayInstance {
         } else if isFull {
             counters.limited += 1
             sendLast(status: 503, GatewayLimit.connections.report(settings), to: connection)
-        } else if !clients.admit(connection, settings) {
-            counters.limited += 1
-            let report = GatewayLimit.connectionsPerAddress.report(settings)
-            sendLast(status: 429, report, to: connection)
+        } else if settings.proxiesCount == 0 {
+            limitConnections(ofAddressOf: connection)
         }
         reschedule(connection)
+    }
+
+    mutating func distrust(_ connection: ConnectionID, _ client: UntrustedClient) {
+        guard exchanges.update(connection, { $0.untrusted = client }) != nil else { return }
+        // `accept` has not counted the connection, because it might have been a proxy's.
+        if settings.proxiesCount > 0 { limitConnections(ofAddressOf: connection) }
+    }
+
+    /// Not for the connections of proxies, which all come from a few addresses.
+    private mutating func limitConnections(ofAddressOf connection: ConnectionID) {
+        guard !clients.admit(connection, settings) else { return }
+        counters.limited += 1
+        sendLast(status: 429, GatewayLimit.connectionsPerAddress.report(settings), to: connection)
+    }
+
+    /// The proxies between the connection's client and this node. Only trusted networks have any.
+    mutating func proxiesCount(of connection: ConnectionID) -> Int {
+        guard settings.proxiesCount > 0 else { return 0 }
+        return exchanges.update(connection, { $0.untrusted == nil }) == true
+            ? settings.proxiesCount : 0
     }
 
     /// How long a stopping node waits for a request's first bytes before it responds with 503.

@@ -23,7 +23,12 @@ extension GatewayInstance {
         {
             switch exchanges.update(connection, { $0.next(at: now) }) {
             case .request(let request): serve(request, on: connection)
-            case .sendContinue: send(HTTPResponse.goOn, to: connection)
+            case .sendContinue:
+                // Refuse now, so that a password in the body does not cross the network.
+                if let refusal = exchanges[connection]?.untrusted?.refusal {
+                    return refusePlainText(refusal, on: connection)
+                }
+                send(HTTPResponse.goOn, to: connection)
             case .failed(let failure): return refuse(failure, on: connection)
             case .ended: return close(connection)
             case .needsMore, nil: return
@@ -32,9 +37,15 @@ extension GatewayInstance {
     }
 
     private mutating func serve(_ request: HTTPRequest, on connection: ConnectionID) {
-        guard let exchange = exchanges.update(connection, { $0.exchange }) else { return }
+        guard
+            let (exchange, refusal) = exchanges.update(
+                connection, { ($0.exchange, $0.untrusted?.refusal) })
+        else { return }
         counters.requests += 1
-        if let client = ClientAddress(request, behindProxies: settings.proxiesCount) {
+        if let refusal, availability.answer(toProbe: request) == nil {
+            return refusePlainText(refusal, on: connection)
+        }
+        if let client = ClientAddress(request, behindProxies: proxiesCount(of: connection)) {
             clients[connection] = client
         }
         if availability.isFenced, availability.answer(toProbe: request) == nil,
@@ -72,6 +83,10 @@ extension GatewayInstance {
             return answer(exchange, with: response, on: connection)
         }
         if let result = start(request, for: context) { answer(exchange, result, on: connection) }
+    }
+
+    private mutating func refusePlainText(_ refusal: String, on connection: ConnectionID) {
+        sendLast(status: 403, ErrorReport(.notAllowed, refusal), to: connection)
     }
 
     /// Applies the CORS rules, and records which origin may read the response. Without that, a

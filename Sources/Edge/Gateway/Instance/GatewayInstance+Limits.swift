@@ -22,7 +22,7 @@ extension GatewayInstance {
     /// Counts an HTTP request like `countRequest(of:)`. A proxy sends the requests of many clients
     /// over one connection, so there each client has its own rate.
     mutating func count(_ request: HTTPRequest, on connection: ConnectionID) -> RateLimit.Verdict {
-        guard settings.proxiesCount > 0, settings.messagesPerSecond > 0 else {
+        guard proxiesCount(of: connection) > 0, settings.messagesPerSecond > 0 else {
             return countRequest(of: connection)
         }
         let client: ProxiedRates.Client =

@@ -133,6 +133,16 @@ public struct GatewayInstance: Sendable {
         end(&directives)
     }
 
+    /// The connection comes from outside the trusted networks. Call this before its first bytes.
+    public mutating func clientDistrusted(
+        _ connection: ConnectionID, _ client: UntrustedClient, at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        distrust(connection, client)
+        end(&directives)
+    }
+
     public mutating func clientReceived(
         _ connection: ConnectionID, _ bytes: Bytes, at now: Moment,
         into directives: inout [GatewayDirective]

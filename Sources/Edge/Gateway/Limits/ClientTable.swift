@@ -51,11 +51,10 @@ struct ClientTable: Sendable {
         set { addresses[connection] = newValue }
     }
 
-    /// Counts a connection, unless its network has too many. Behind proxies there is no limit,
-    /// because all connections come from the proxies' addresses.
+    /// Counts a connection, unless its network has too many.
     mutating func admit(_ connection: ConnectionID, _ settings: GatewaySettings) -> Bool {
         let maximum = settings.connectionsPerAddressMaximum
-        guard maximum > 0, settings.proxiesCount == 0, let client = addresses[connection] else {
+        guard maximum > 0, networks[connection] == nil, let client = addresses[connection] else {
             return true
         }
         let network = key(client.network)

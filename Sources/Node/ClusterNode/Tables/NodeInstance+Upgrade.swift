@@ -37,6 +37,17 @@ extension NodeInstance {
         return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
     }
 
+    /// Whether nodes and clients of the previous release may still depend on plain text. The node
+    /// then dials without the pre-shared key, and trusts all networks.
+    ///
+    /// That release serves its own format and the one before it. A lower format is no sign of such
+    /// neighbours: a new node has one too, until it has read the tables.
+    public var keepsOldConnectionRules: Bool {
+        let format: ClusterFormat = diskFormat
+        return !format.has(.keyedLinks)
+            && format.rawValue >= ClusterFormat.oldestServed.rawValue - 1
+    }
+
     /// A fenced node may have outdated tables, so it goes by the format of its own disk.
     private var knownFormat: ClusterFormat { isFenced ? diskFormat : tables.format }
 

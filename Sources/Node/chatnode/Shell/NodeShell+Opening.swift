@@ -25,10 +25,14 @@ extension NodeShell {
                 let connection = ShellConnection(
                     id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
                     phase: .open)
-                if counts.hasRoom(on: listener.port, for: host, in: descriptors) {
+                // TLS is not enough here, because it does not say who a ZooKeeper client is.
+                if listener.port == .coordination, !isTrusted(connection) {
+                    try refuse(connection, .coordinationUntrusted(host: host))
+                } else if counts.hasRoom(on: listener.port, for: host, in: descriptors) {
                     try admit(connection, from: host)
                 } else {
-                    try refuse(connection)
+                    try refuse(
+                        connection, .connectionRefused(listener.port, limit: descriptors.limit))
                 }
             } catch {
                 printer.print(ShellObservation.acceptFailed(error))
@@ -38,10 +42,12 @@ extension NodeShell {
         }
     }
 
-    /// Turns a connection away for lack of descriptors. If there are many such, it stays open for a
-    /// while, so that its client cannot come back at once.
-    private func refuse(_ connection: ShellConnection) throws(SystemCallFailure) {
-        printer.print(ShellObservation.connectionRefused(connection.port, limit: descriptors.limit))
+    /// Turns a connection away. If there are many such, it stays open for a while, so that its
+    /// client cannot come back at once.
+    private func refuse(_ connection: ShellConnection, _ reason: ShellObservation)
+        throws(SystemCallFailure)
+    {
+        printer.print(reason)
         guard let end = delayOfRefusal() else { return }
         connection.phase = .refused
         connection.interest = connection.wantedInterest
@@ -51,8 +57,9 @@ extension NodeShell {
     }
 
     private func admit(_ connection: ShellConnection, from host: String) throws(SystemCallFailure) {
-        // With certificates, the first byte tells whether the other side speaks TLS.
-        connection.awaitsFirstByte = certificates != nil
+        // The first byte tells whether the other side speaks TLS. ZooKeeper's clients have no
+        // pre-shared key, so they can speak it only if the node has a certificate.
+        connection.awaitsFirstByte = connection.port != .coordination || certificates != nil
         connection.host = host
         try open(connection)
         switch connection.port {
@@ -146,9 +153,7 @@ extension NodeShell {
                 id: id, port: .peer, socket: try StreamSocket.connect(to: attempt.address),
                 phase: .connecting)
             connection.dial = attempt
-            connection.transport.tls = try certificates?.trust.map {
-                try TLSSession(to: attempt.endpoint.host, trusting: $0)
-            }
+            try beginTLS(dialling: attempt.endpoint.host, over: connection)
             try open(connection)
         } catch {
             peers.failed(attempt)

@@ -19,8 +19,8 @@ extension NodeShell {
     }
 
     /// Reads the configuration again after SIGHUP. The limits for clients (`gateway`), the
-    /// addresses of other nodes and the bucket's access key take effect at once. Everything else
-    /// takes effect at the next start.
+    /// addresses of other nodes and the bucket's access key take effect at once, and
+    /// `trustedNetworks` for new connections. Everything else takes effect at the next start.
     func readConfigurationAgain() {
         bucketWorker?.tasks.post(.readKeyAgain)
         let file: NodeFile
@@ -32,7 +32,11 @@ extension NodeShell {
         let (path, next) = (file.path, file.configuration)
         var current = configuration.settings
         current.node.gateway = next.settings.node.gateway
-        let changed = SettingTable.changes(from: configuration.settings, to: current)
+        var changed = SettingTable.changes(from: configuration.settings, to: current).map(\.path)
+        if next.trustedNetworks != configuration.trustedNetworks {
+            changed.append("trustedNetworks")
+        }
+        configuration.trustedNetworks = next.trustedNetworks
         let postponed = SettingTable.changes(from: current, to: next.settings)
         configuration.settings = current
         handle(.settingsReloaded(current.node.gateway))
@@ -40,11 +44,14 @@ extension NodeShell {
         if next.tls != configuration.tls { printer.print(ShellObservation.tlsPostponed) }
         printer.print(
             ShellObservation.reloaded(
-                path: path, changed: changed, postponed: postponed.filter { !$0.isLimit }))
+                path: path, changed: changed,
+                postponed: postponed.filter { !$0.isLimit }.map(\.path)))
     }
 }
 
 extension SettingKey {
+    fileprivate var path: String { "\(section).\(name)" }
+
     /// Whether this is a limit that all replica groups follow. Only `clusterctl set` changes it, so
     /// it is not reported as waiting for the next start. The node reports separately if the file's
     /// value differs from the cluster's.

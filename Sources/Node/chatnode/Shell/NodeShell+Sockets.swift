@@ -102,12 +102,7 @@ extension NodeShell {
 
     /// For the node, a broken connection is the same as a closed one.
     func fail(_ connection: ShellConnection, _ error: any Error) {
-        if error is TLSFailure {
-            reportTLS("\(error)", of: connection)
-            if connection.port == .peer {
-                handle(.peerFailedTLS(connection.id, reason: "\(error)"))
-            }
-        }
+        if let failure = error as? TLSFailure { return failTLS(of: connection, failure) }
         drop(connection)
     }
 
@@ -220,17 +215,20 @@ extension NodeShell {
     func close(_ id: ConnectionID) {
         guard let connection = connections[id] else { return }
         if connection.phase == .connecting { drop(connection) }
-        guard connection.phase == .open else { return }
-        // Closing a peer or a ZooKeeper client that was never answered is a refusal. Delay it, so
-        // that the other side cannot come back at once.
-        if connection.isUnwelcome, let end = delayOfRefusal() {
-            counts.change(connection.port, of: connection.host, by: -1)
-            return hold(connection, until: end)
-        }
+        guard connection.phase == .open, !holdIfUnwelcome(connection) else { return }
         connection.phase = .draining
         guard connection.port == .peer else { return markDirty(connection) }
         flush(connection)
         drop(connection)
+    }
+
+    /// Closing a peer or a ZooKeeper client that was never answered is a refusal. This delays it,
+    /// so that the other side cannot come back at once. Returns false if the caller must close it.
+    func holdIfUnwelcome(_ connection: ShellConnection) -> Bool {
+        guard connection.isUnwelcome, let end = delayOfRefusal() else { return false }
+        counts.change(connection.port, of: connection.host, by: -1)
+        hold(connection, until: end)
+        return true
     }
 
     /// Until when a connection that is refused now stays open; nil if it is closed at once.
@@ -289,6 +287,7 @@ extension NodeShell {
         }
         connection.phase = .closed
         closing.cancel(connection.id)
+        if connection.port == .peer { oldLinks.remove(connection.id) }
         do throws(SystemCallFailure) { try poll.remove(connection.transport.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }

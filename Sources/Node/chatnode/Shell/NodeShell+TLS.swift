@@ -1,42 +1,102 @@
 import Base
 import ClusterNode
 import Configuration
-import HTTPWire
+import Gateway
 import SystemIO
 
+/// Decides which connections use TLS, and which are trusted without it.
+///
 /// TLS and plain text share each port. The first byte tells them apart, because no other protocol
 /// here begins with the first byte of TLS.
 extension NodeShell {
-    /// Begins TLS if the other side does. Returns false if the port requires TLS and the other side
-    /// sends plain text. Output for the connection was held back until this byte told whether to
-    /// encrypt it, and is sent now.
+    /// The time between the replacements of two links from before the upgrade. A link is back long
+    /// before that, so a leader never lacks two followers at once.
+    private static var redialInterval: Duration { .milliseconds(250) }
+
+    // MARK: Accepted connections
+
+    /// Whether the connection comes from this machine, or from one of `trustedNetworks`.
+    func isTrusted(_ connection: ShellConnection) -> Bool {
+        guard !node.keepsOldConnectionRules else { return true }
+        guard let source = connection.transport.socket.peerAddress,
+            let target = connection.transport.socket.localAddress
+        else { return false }
+        return configuration.trustedNetworks.include(source, connectedTo: target)
+    }
+
+    /// Begins TLS if the other side does, and tells the node if a client is not trusted. Output for
+    /// the connection was held back until this byte told whether to encrypt it, and is sent now.
+    ///
+    /// - Returns: false if the connection was closed.
     func acceptFirstByte(_ byte: UInt8, of connection: ShellConnection) throws(TLSFailure) -> Bool {
         connection.awaitsFirstByte = false
-        markDirty(connection)
-        if byte == TLSSession.firstByte, let certificates {
-            connection.transport.tls = try TLSSession(as: certificates.identity, tickets: tickets)
-        } else if configuration.requiresTLS(on: connection.port) {
-            connection.discardHeld()
-            refusePlainText(connection)
+        if byte == TLSSession.firstByte {
+            connection.transport.tls = try TLSSession(
+                accepting: connection.port == .peer ? clusterKey : adminKey,
+                orAs: certificates?.identity, tickets: tickets)
+        }
+        let usesTLS = connection.transport.tls != nil
+        let lacksRequiredTLS =
+            !usesTLS && configuration.requiresTLS(on: connection.port)
+            && node.keepsOldConnectionRules
+        if connection.speaksHTTP {
+            if lacksRequiredTLS || !isTrusted(connection), connection.phase == .open {
+                let client = UntrustedClient(host: connection.host ?? "?", usesTLS: usesTLS)
+                handle(.clientDistrusted(connection.id, client))
+            }
+        } else if lacksRequiredTLS {
+            reportTLS("plain text, but the port requires TLS", of: connection)
+            drop(connection)
             return false
         }
-        connection.releaseHeld()
+        if connection.releaseHeld() || connection.phase == .draining { markDirty(connection) }
         return true
     }
 
-    private func refusePlainText(_ connection: ShellConnection) {
-        reportTLS("plain text, but the port requires TLS", of: connection)
-        guard connection.speaksHTTP else { return drop(connection) }
-        let response = HTTPResponse(
-            status: 400, headers: ["Content-Type": "text/plain", "Connection": "close"],
-            body: "This port requires TLS: use https.\n")
-        connection.append(response.encoded())
-        guard connection.phase == .open else { return }
-        handle(.clientClosed(connection.id))
-        close(connection.id)
+    // MARK: Dialled connections
+
+    /// The stored format alone chooses how to dial. Nothing is tried first, so the network cannot
+    /// force a link into plain text.
+    func beginTLS(dialling host: String, over connection: ShellConnection) throws(TLSFailure) {
+        guard node.keepsOldConnectionRules else {
+            connection.transport.tls = try TLSSession(offering: clusterKey)
+            return
+        }
+        if let trust = certificates?.trust {
+            connection.transport.tls = try TLSSession(to: host, trusting: trust)
+        }
+        oldLinks.insert(connection.id)
     }
 
-    func reportTLS(_ reason: String, of connection: ShellConnection) {
+    /// After the upgrade, closes the links that were dialled without the key, one at a time. The
+    /// node dials each again at once.
+    func replaceOldLink(at now: Instant) {
+        guard !oldLinks.isEmpty, nextRedial <= now else { return }
+        nextRedial = now + Self.redialInterval
+        guard !node.keepsOldConnectionRules, let id = oldLinks.popFirst(),
+            let connection = connections[id]
+        else { return }
+        let wasConnecting = connection.phase == .connecting
+        drop(connection)
+        if wasConnecting { handle(.peerDialFailed(id, wasRefused: false)) }
+    }
+
+    // MARK: Failures
+
+    func failTLS(of connection: ShellConnection, _ failure: TLSFailure) {
+        reportTLS("\(failure)", of: connection)
+        guard connection.port == .peer else { return drop(connection) }
+        handle(
+            failure.isWrongKey
+                ? .peerRefusedKey(connection.id)
+                : .peerFailedTLS(connection.id, reason: "\(failure)"))
+        guard connection.phase == .open, holdIfUnwelcome(connection) else {
+            return drop(connection)
+        }
+        handle(.peerClosed(connection.id))
+    }
+
+    private func reportTLS(_ reason: String, of connection: ShellConnection) {
         let address = connection.transport.socket.peerAddress?.description ?? "?"
         printer.print(ShellObservation.tlsFailed(connection.port, address: address, reason: reason))
     }

@@ -23,8 +23,7 @@ struct ShellSettings: Sendable {
     var threads: ConnectionThreads.Options
     /// This node's share of a machine that may run several nodes.
     var share: MachineShare
-    /// Nil unless a hook, an HTTP endpoint of the operator's, has an `https` address.
-    var tls: OpenSSL?
+    var tls: OpenSSL
     /// Nil unless a hook is the app's check, which sees messages before they are stored.
     var curl: Curl?
     /// The credentials of the push providers that are on.
@@ -60,6 +59,12 @@ final class NodeShell {
     /// The keys of TLS session tickets. They are the same on all nodes, so that the clients of a
     /// failed node resume their sessions elsewhere.
     let tickets: TLSTicketKeys
+    /// The pre-shared keys of other nodes, and of `clusterctl`.
+    let clusterKey: TLSKey
+    let adminKey: TLSKey
+    /// The connections that this node has dialled without `clusterKey`, during an upgrade.
+    var oldLinks: Set<ConnectionID> = []
+    var nextRedial = Instant(nanoseconds: 0)
     var fileWatch: FileWatch
     let signals: ProcessSignals
     /// The queue through which all worker threads report to this one.
@@ -157,6 +162,12 @@ final class NodeShell {
         self.certificates = certificates
         timerSlack = min(.milliseconds(2), plan.settings.replica.raft.heartbeatInterval / 25)
         tickets = TLSTicketKeys(secret: plan.secrets.cluster)
+        do throws(TLSFailure) {
+            clusterKey = try TLSKey(.cluster, secret: plan.secrets.cluster, settings.tls)
+            adminKey = try TLSKey(.admin, secret: plan.secrets.admin, settings.tls)
+        } catch {
+            throw .tls(error)
+        }
         vitals.secrets = plan.secrets.fingerprints
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)
@@ -372,7 +383,9 @@ final class NodeShell {
     /// Runs one iteration of the event loop. Workers and peers come first, because heartbeats must
     /// not wait behind many clients.
     private func runTurn(_ ready: [EventPoll.Ready]) throws(SystemCallFailure) {
-        lookAtFiles()
+        let now = SystemClock.instant()
+        lookAtFiles(at: now)
+        replaceOldLink(at: now)
         if !postponed.isEmpty { (dirty, postponed) = (postponed + dirty, []) }
         reportBacklogs()
         for report in disk.takeReports() { handle(message: ShellMessage(report)) }
@@ -387,11 +400,10 @@ final class NodeShell {
 
     /// Once a second, starts a measurement of the disk and an inspection of the configuration's
     /// files. It also tells the watchdog that the event loop does not hang.
-    private func lookAtFiles() {
-        let now = SystemClock.instant()
+    private func lookAtFiles(at now: Instant) {
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
-        fileWatch.ask(at: now)
+        fileWatch.ask(at: now, needsOldLinks: node.keepsOldConnectionRules)
         watchdog.signs.post(.running)
         disk.isStalled = !node.diskStalls.isEmpty
         if disk.beginMeasurement() { handle(.diskProgressed(.measurementBegan)) }

@@ -157,11 +157,9 @@ final class ShellConnection: Pollable {
     func releaseHeld() -> Bool {
         guard !held.isEmpty else { return false }
         for bytes in held { transport.append(bytes) }
-        discardHeld()
+        (held, heldBytes) = ([], 0)
         return true
     }
-
-    func discardHeld() { (held, heldBytes) = ([], 0) }
 
     // MARK: Other threads
 

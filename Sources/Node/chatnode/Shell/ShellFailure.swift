@@ -12,6 +12,7 @@ public enum ShellFailure: Error, CustomStringConvertible {
     /// setting.
     case listener(setting: String, SystemCallFailure)
     case system(SystemCallFailure)
+    case tls(TLSFailure)
     case node(NodeStartFailure, in: Folder)
 
     /// Whether the same start can succeed later, because the network is not up yet.
@@ -29,6 +30,7 @@ public enum ShellFailure: Error, CustomStringConvertible {
                 + " dataDirectory in the configuration"
         case .listener(let setting, let failure): Self.describe(failure, setting)
         case .system(let failure): "\(failure)"
+        case .tls(let failure): "\(failure)"
         case .node(let failure, let folder): Self.describe(failure, folder)
         }
     }

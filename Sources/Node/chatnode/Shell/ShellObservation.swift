@@ -18,11 +18,13 @@ public enum ShellObservation: Loggable, Sendable {
     case usageUnreadable(SystemCallFailure)
     /// The configuration file was read again. The settings in `changed` take effect at once, and
     /// those in `postponed` at the next start.
-    case reloaded(path: String, changed: [SettingKey], postponed: [SettingKey])
+    case reloaded(path: String, changed: [String], postponed: [String])
     case reloadFailed(reason: String)
     /// The reloaded configuration has another section `tls`, which applies only at the next start.
     case tlsPostponed
     case tlsFailed(NodePort, address: String, reason: String)
+    /// A ZooKeeper client has connected from outside the trusted networks.
+    case coordinationUntrusted(host: String)
     case certificatesReloaded
     case certificatesUnusable(reason: String)
     /// With its configuration, secrets or certificates as they are now on the disk, the node would
@@ -102,6 +104,12 @@ public enum ShellObservation: Loggable, Sendable {
                 port == .peer ? "node.failed_peer_tls" : "node.failed_tls",
                 "closed a \(port.rawValue) connection with \(address): \(reason)", .reason(reason)
             ).oncePerMinute
+        case .coordinationUntrusted(let host):
+            .warn(
+                "node.rejected_untrusted",
+                "closed a coordination connection from \(host): to let that machine in, add its"
+                    + " address to \"trustedNetworks\""
+            ).oncePerMinute
         case .certificatesReloaded: .info("node.reloaded_certificates", "read the new certificates")
         case .certificatesUnusable(let reason):
             .error(
@@ -143,10 +151,8 @@ public enum ShellObservation: Loggable, Sendable {
         }
     }
 
-    private static func effect(of changed: [SettingKey], postponed: [SettingKey]) -> String {
-        func names(_ keys: [SettingKey]) -> String {
-            keys.map { "\($0.section).\($0.name)" }.joined(separator: ", ")
-        }
+    private static func effect(of changed: [String], postponed: [String]) -> String {
+        func names(_ keys: [String]) -> String { keys.joined(separator: ", ") }
         var parts: [String] = []
         if !changed.isEmpty { parts.append("\(names(changed)) changed") }
         if !postponed.isEmpty { parts.append("\(names(postponed)) will change at the next start") }

@@ -51,7 +51,7 @@ struct NodeReadyCommand: Command {
             (node.host, node.adminHost) = (named[0].host, named[0].host)
             node.adminPort = named[0].port
             let timeout = options.timeout ?? AdminEndpoints.nodeTimeout
-            let client = AdminClient(token: "", trust: access.trust, timeout: timeout)
+            let client = AdminClient(token: "", key: nil, timeout: timeout)
             let answer = try client.ask([node], call.request)[0]
             return (answer, answer.answerer?.node)
         }

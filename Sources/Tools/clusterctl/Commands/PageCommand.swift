@@ -11,7 +11,8 @@ struct PageCommand: Command {
         details: """
             It is that of the first node that answers, with a token that can only read, on any
             node, for 8 hours. The page shows the names of all accounts and the titles of chats.
-            JSON: {url, expires}.
+            Without a certificate, it opens only from the node's machine, as through "ssh -L", and
+            from "trustedNetworks". JSON: {url, expires}.
             """)
 
     private let scope: PageToken.Scope
@@ -30,7 +31,7 @@ struct PageCommand: Command {
         // The nodes check the token's expiry, so it counts from the cluster's time and not from
         // this machine's.
         let token = PageToken(issuedAt: overview.survey.time, scope: scope)
-        let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"
+        let scheme = endpoints.configuration.adminScheme(of: node)
         let url = "\(scheme)://\(node.adminAddress)/#token=\(endpoints.sign(token))"
         let json: JSONValue = ["url": .text(url), "expires": .integer(token.expires.milliseconds)]
         console.write(options.printsJSON ? json.encoded().line : url + "\n")

@@ -59,12 +59,6 @@ struct StatusCommand: Command {
         let deadline = SystemClock.instant() + (waitLimit ?? .zero)
         var endpoints = try options.endpoints(waitingUntil: deadline)
         if let toStop { return try check(toStop, endpoints, options, &console) }
-        let plain = endpoints.configuration.nodesWithPlainLogIns.map { "\($0)" }
-        if options.hasFile, !plain.isEmpty {
-            console.writeError(
-                "warning: log-ins can cross the network to \(plain.joined(separator: ", ")) in"
-                    + " plain text: add \"client\" to \"required\" in \"tls\"")
-        }
         guard let waitLimit else {
             return print(try ClusterReport(endpoints), options, &console)
         }

@@ -59,6 +59,19 @@ struct CallTests {
         #expect(keyed.calls == [.ended(.otherSecret)])
     }
 
+    @Test("a key that TLS refuses ends the call as another secret")
+    func refusedKey() throws {
+        var pair = Pair()
+        let now = pair.now.monotonic
+        let begun = pair.nodes[second]?.beginCall(asking: "may I?", at: now)
+        let connection = try #require(begun)
+        pair.run(second) {
+            $0.refusedKey(connection, at: $1, into: &$2)
+            $0.closed(connection, at: $1, into: &$2)
+        }
+        #expect(pair.calls == [.ended(.otherSecret)])
+    }
+
     @Test("a caller notices a program that closes the connection without an answer")
     func hungUp() throws {
         var pair = Pair()

@@ -152,6 +152,21 @@ struct StuckLinkTests {
         #expect(try clusters.status(of: n1, at: n2).refusal == .rejected(.otherCluster(1)))
     }
 
+    @Test("a key that TLS refuses counts as a wrong secret")
+    func refusedKey() throws {
+        var pair = Pair()
+        pair.silent = [n2]
+        pair.advance(.milliseconds(1))
+        for end in pair.unanswered where end.node == n1 {
+            pair.run(n1) {
+                $0.dialled(end.connection, at: $1, into: &$2)
+                $0.refusedKey(end.connection, at: $1, into: &$2)
+                $0.closed(end.connection, at: $1, into: &$2)
+            }
+        }
+        #expect(try pair.status(of: n2, at: n1).refusal == .rejected(.wrongSecret(n2)))
+    }
+
     @Test("the status names a failed TLS handshake")
     func failedTLS() throws {
         var pair = Pair()

@@ -31,13 +31,58 @@ struct TLSSessionTests {
 
     /// Each step has other buffers, as if another thread made it.
     private func connect() throws -> Ends {
-        let client = try TLSSession(to: "localhost", trusting: trust)
-        let server = try TLSSession(as: identity)
+        try connect(TLSSession(to: "localhost", trusting: trust), TLSSession(as: identity))
+    }
+
+    private func connect(_ client: TLSSession, _ server: TLSSession) throws -> Ends {
         for (from, to) in [(client, server), (server, client), (client, server), (server, client)] {
             _ = try to.receive(from.takeOutgoing(using: ReadBuffer()), using: ReadBuffer())
         }
         try #require(client.isEstablished && server.isEstablished)
         return (client, server)
+    }
+
+    private func key(_ name: TLSKey.Name = .admin, _ secret: Bytes = "secret") throws -> TLSKey {
+        try TLSKey(name, secret: secret, OpenSSL())
+    }
+
+    @Test(arguments: [false, true])
+    func `a key opens a session, also where the server has a certificate`(hasCertificate: Bool)
+        throws
+    {
+        let server = try TLSSession(accepting: key(), orAs: hasCertificate ? identity : nil)
+        let client = try connect(TLSSession(offering: key()), server).client
+        client.send("under the flower pot")
+        let encrypted = try client.takeOutgoing(using: ReadBuffer())
+        #expect(!String(decoding: encrypted.array, as: UTF8.self).contains("flower"))
+        #expect(try server.receive(encrypted, using: ReadBuffer()) == "under the flower pot")
+    }
+
+    @Test func `a server with a key shows other clients its certificate`() throws {
+        let server = try TLSSession(accepting: key(), orAs: identity)
+        _ = try connect(TLSSession(to: "localhost", trusting: trust), server)
+    }
+
+    @Test func `a client with a key refuses a server that has only a certificate`() throws {
+        for server in [
+            try TLSSession(as: identity), try TLSSession(accepting: key(.cluster), orAs: identity),
+        ] {
+            let client = try TLSSession(offering: key())
+            client.send("token")
+            let failure = #expect(throws: TLSFailure.self) { try connect(client, server) }
+            #expect(failure?.isWrongKey == false && client.hasUnsent)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `both sides recognize another secret`(hasCertificate: Bool) throws {
+        let client = try TLSSession(offering: key(.admin, "other"))
+        let server = try TLSSession(accepting: key(), orAs: hasCertificate ? identity : nil)
+        let refusal = #expect(throws: TLSFailure.self) { try connect(client, server) }
+        let alert = #expect(throws: TLSFailure.self) {
+            try client.receive(server.takeAlert(), using: ReadBuffer())
+        }
+        #expect(refusal?.isWrongKey == true && alert?.isWrongKey == true)
     }
 
     @Test func `sessions that share buffers keep their incomplete records apart`() throws {

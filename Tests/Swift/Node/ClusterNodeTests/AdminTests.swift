@@ -2,6 +2,7 @@ import AdminWire
 import ChatTypes
 import ChatWire
 import ClusterNode
+import Gateway
 import HTTPWire
 import Placement
 import Settings
@@ -36,6 +37,27 @@ struct AdminTests {
         }
         #expect(try cluster.ask(AdminRoutes.health(), at: 0, token: nil).status == 200)
         #expect(try cluster.ask(AdminRoutes.readiness(), at: 0, token: nil).status == 200)
+    }
+
+    @Test(
+        "gives plain text from an untrusted network only what monitoring needs",
+        arguments: [
+            ("/healthz", "", 200), ("/metrics", "scrapers-token", 200),
+            ("/metrics", "operators-token", 403), ("/admin/v1/status", "operators-token", 403),
+            ("/admin/v1/status", "scrapers-token", 403), ("/", "", 403),
+        ])
+    func untrusted(path: String, token: String, status: Int) throws {
+        var cluster = try Cluster(1, shards: 1)
+        let socket = cluster.connect(0, .admin)
+        let client = UntrustedClient(host: "192.0.2.2", usesTLS: false)
+        cluster.tell(0, .clientDistrusted(socket.connection, client))
+        cluster.send(
+            Bytes("GET \(path) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"),
+            on: socket)
+        cluster.pass(.seconds(1))
+        let response = try #require(try cluster.answer(on: socket))
+        #expect(response.status == status)
+        #expect((response.body.text?.contains("192.0.2.2") == true) == (status == 403))
     }
 
     @Test("reports a node as not ready until its groups have leaders")

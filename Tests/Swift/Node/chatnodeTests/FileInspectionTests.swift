@@ -47,6 +47,7 @@ final class FileInspectionTests {
             of: configuration.nodes[0], in: configuration, configurationFile: file,
             files: StartFiles(of: configuration),
             certificateVersions: configuration.tls?.versions ?? [])
+        inspection.needsOldLinks = true
         #expect(look(&inspection)?.restartObstacles == [])
         return inspection
     }
@@ -95,6 +96,18 @@ final class FileInspectionTests {
         let obstacle = try #require(look(&inspection)?.restartObstacles.first)
         #expect(obstacle.hasPrefix("unless this machine's clock is wrong, other nodes refuse"))
         #expect(obstacle.hasSuffix("certificate is not yet valid by this machine's clock"))
+    }
+
+    @Test("the section tls may go once the upgrade is finished")
+    func withoutCertificates() throws {
+        try issue("all", days: 30)
+        try issue("node", days: 10, by: "all")
+        var inspection = try start(with: Self.tls)
+        try run("sed -i 's/tls:.*/}/' cluster.json5")
+        let obstacles = try #require(look(&inspection)).restartObstacles
+        #expect(obstacles.map { $0.contains("has no section tls") } == [true])
+        inspection.needsOldLinks = false
+        #expect(look(&inspection)?.restartObstacles == [])
     }
 
     @Test("lists the chain and its authority, but no authority that signs nothing")

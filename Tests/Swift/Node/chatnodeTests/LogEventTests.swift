@@ -180,6 +180,7 @@ struct LogEventTests {
         .nameUnknown(peer, reason: "x"), .seedUnknown(reason: "x"), .hashingFailed(reason: "x"),
         .keysUnread(issuer: "work", reason: "x"), .codeUnexchanged(issuer: "work", reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
+        .coordinationUntrusted(host: "a"),
     ]
 
     private static let hangs: [HangObservation] = [
@@ -242,7 +243,7 @@ struct LogEventTests {
                 "node.failed_lookup",
                 "node.failed_peer_tls",
                 "node.failed_reading_usage", "node.failed_seed_lookup",
-                "node.failed_tls", "node.rejected_connection",
+                "node.failed_tls", "node.rejected_connection", "node.rejected_untrusted",
                 "peering.dropped_malformed_message", "peering.failed_connection",
                 "peering.lost_large_frame",
                 "peering.received_invalid_frame", "peering.rejected_connection",
@@ -406,6 +407,7 @@ struct LogEventTests {
         node.read_configuration info count
         node.rejected_connection warn
         node.rejected_format error format
+        node.rejected_untrusted warn
         node.reloaded_certificates info
         node.reloaded_configuration info count
         node.restarting info

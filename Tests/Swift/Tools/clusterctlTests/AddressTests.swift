@@ -16,7 +16,7 @@ struct AddressTests {
             ("127.0.0.1:0", "is no address"), ("127.0.0.1:65536", "is no address"),
             ("::1", "is no address"), ("ftp://127.0.0.1", "is no address"),
             ("http://127.0.0.1/admin", "is no address"), ("http://", "is no address"),
-            (",", "must have 1 to"), ("http://127.0.0.1:1,https://127.0.0.1:2", "mixes"),
+            (",", "must have 1 to"),
             ("http://anna:sesame@127.0.0.1:1", "has no user or password"),
         ])
     func refuses(_ address: String, _ reason: String) {
@@ -30,12 +30,6 @@ struct AddressTests {
         let cluster = try TestCluster([nil])
         let result = cluster.run("status", "--token-file", cluster.token)
         #expect(result.status == .usage && !result.errors.contains(cluster.token))
-    }
-
-    @Test("an authority never goes with plain text")
-    func refusesPlainText() {
-        let result = run("status", "--address", "http://127.0.0.1:1", "--authority", "ca.pem")
-        #expect(result.status == .usage && result.errors.contains("asks for TLS"))
     }
 
     @Test("a command that needs the file does not take the default one beside an address")

@@ -23,12 +23,14 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
 
     let port: UInt16
     private let listener: ListeningSocket
+    private let key: TLSKey
     private let stopSignal: WakeUp
     /// The responses to each `METHOD target`, in order; the last one repeats.
     private let script: Mutex<[String: [Reply]]>
     private let received = Mutex<[HTTPRequest]>([])
 
-    init(_ script: [String: [Reply]]) throws {
+    init(_ script: [String: [Reply]], key: TLSKey) throws {
+        self.key = key
         let address = try #require(SocketAddress(host: "127.0.0.1", port: 0))
         listener = try ListeningSocket(on: address)
         port = listener.address.port
@@ -68,10 +70,22 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
         var ready: [EventPoll.Ready] = []
         var decoder = HTTPRequestDecoder()
         let buffer = ReadBuffer()
+        let transport = Transport(socket)
         while true {
             try poll.wait(timeout: .seconds(10), into: &ready)
-            guard case .read(let count) = try socket.read(into: buffer) else { return }
-            decoder.append(buffer.bytes(count))
+            guard case .read(let count) = try transport.socket.read(into: buffer) else { return }
+            let bytes = buffer.bytes(count)
+            // A health probe is plain text.
+            if transport.tls == nil, bytes[0] == TLSSession.firstByte {
+                transport.tls = try TLSSession(accepting: key, orAs: nil)
+            }
+            do throws(TLSFailure) {
+                decoder.append(try transport.decrypt(bytes, using: buffer))
+            } catch {
+                guard error.isWrongKey else { throw error }
+                return
+            }
+            try transport.flush(using: buffer)
             guard let request = try decoder.next() else { continue }
             received.withLock { $0.append(request) }
             let reply = reply(to: "\(request.method.rawValue) \(request.target.text)")
@@ -82,9 +96,8 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
                 response.headers.append(Answerer.clusterIDHeader, "\(answerer.clusterID)")
             }
             if let time = reply.time { response.headers.append("Date", time.httpDate) }
-            _ = try response.encoded().withUnsafeBytes { bytes in
-                Result { try socket.write(bytes) }
-            }.get()
+            transport.append(response.encoded())
+            try transport.flush(using: buffer)
             return
         }
     }

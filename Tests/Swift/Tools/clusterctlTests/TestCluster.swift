@@ -22,8 +22,9 @@ final class TestCluster {
         let secrets = folder.path(of: "secrets")
         _ = try Secrets.create(secrets)
         token = try Secrets.adminToken(secrets)
+        let key = try TLSKey(.admin, secret: Bytes(token), OpenSSL())
         for script in scripts {
-            let responder = try script.map { try AdminResponder($0) }
+            let responder = try script.map { try AdminResponder($0, key: key) }
             // The thread is not joined: it ends after `stop()`.
             if let responder {
                 _ = try WorkerThread.start(name: "responder", responder)

@@ -149,6 +149,7 @@ struct Cluster {
         var secrets = NodeSecrets(
             cluster: "the secret between the nodes", tokens: "the key that signs tokens",
             admin: "operators-token")
+        secrets.metrics = "scrapers-token"
         for name in settings.appKeys { secrets.appKeys[name] = Bytes(name) }
         return ids.map { id in
             NodePlan(

@@ -1,0 +1,43 @@
+public import SystemIO
+
+/// The networks from which a node accepts plain text and ZooKeeper's clients. It is the key
+/// `trustedNetworks`, and like the protected mode of Redis.
+public struct TrustedNetworks: Hashable, Sendable {
+    /// Each new connection is compared with all of them.
+    private static let countMaximum: Int = 256
+    private static let loopback: [IPNetwork] = ["127.0.0.0/8", "::1"].compactMap(IPNetwork.init)
+
+    /// Nil if the file lacks the key.
+    private var networks: [IPNetwork]?
+
+    init() {}
+
+    init(from root: inout ObjectReader) {
+        guard let list = root.listIfAny("trustedNetworks") else { return }
+        guard list.elements.count <= Self.countMaximum else {
+            root.report(
+                list.line, "\"trustedNetworks\" must have at most \(Self.countMaximum) elements")
+            return
+        }
+        networks = list.elements.compactMap { element in
+            if case .text(let text) = element.content, let network = IPNetwork(text) {
+                return network
+            }
+            root.report(
+                element.line,
+                "\"trustedNetworks\" must list IP addresses, such as \"10.0.0.5\", or networks by"
+                    + " their first address, such as \"10.0.0.0/24\"")
+            return nil
+        }
+    }
+
+    /// Whether the file has the key, even with an empty list.
+    public var isGiven: Bool { networks != nil }
+
+    /// Whether a connection from `source` to `target` is trusted. One from the node's own machine
+    /// always is, because it crosses no network.
+    public func include(_ source: SocketAddress, connectedTo target: SocketAddress) -> Bool {
+        Self.loopback.contains { $0.contains(source) } || source.host == target.host
+            || networks?.contains { $0.contains(source) } == true
+    }
+}
