@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from cluster import JSON, SECOND, Failure, ZooKeeperSession, expect
 from counting import Counts, Meter
-from scene import Scene, Sizes, User
+from scene import PASSWORD, Scene, Sizes, User
 
 SIZES = Sizes(groups=1, accounts=0, connected=0, history=0, files=0, chats=2)
 VISITORS, MESSAGES = 48, 12
@@ -148,7 +148,7 @@ def indivisible_groups_stay(scene: Scene) -> None:
 
 
 def delete_accounts(scene: Scene, users: list[User]) -> None:
-    scene.calls(("DELETE /v1/users/me", user.token, b"") for user in users)
+    scene.calls(("DELETE /v1/users/me", user.token, {"password": PASSWORD}) for user in users)
 
 
 def blocks_have_room(scene: Scene) -> None:

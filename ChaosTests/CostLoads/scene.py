@@ -74,7 +74,7 @@ def configuration(sizes: Sizes, settings: JSON) -> JSON:
             "heartbeatMilliseconds": 600_000,
             "idleTimeoutMilliseconds": 600_000,
         },
-        "accounts": {"directory": True},
+        "accounts": {"directory": True, "openRegistration": True},
         "chats": {"membersMaximum": max(100, sizes.members)},
         **settings,
     }

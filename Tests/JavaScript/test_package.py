@@ -93,7 +93,8 @@ class Package(unittest.TestCase):
         self.key = created.stdout.strip()
 
     def test_the_library_keeps_its_promises(self):
-        self.start_cluster(accounts={"passwordHashCost": 1, "appKeys": ["app"]})
+        accounts = {"passwordHashCost": 1, "appKeys": ["app"], "reach": "everybody"}
+        self.start_cluster(accounts=accounts)
         secret = (self.cluster.secrets / "app-app").read_text().strip()
         cluster = json.dumps({"urls": self.urls, "key": self.key, "secret": secret})
         print(self.execute("node", "--test-reporter=spec", "library.mjs", ROOKERY_CLUSTER=cluster))

@@ -70,7 +70,7 @@ class Sender(asyncio.Protocol):
 class Bench(nodes.Cluster):
     def __init__(self, options, sink=None):
         limits = {"gateway": {"messagesPerSecond": 0}, "chats": {"membersMaximum": 10_000}}
-        super().__init__(3, accounts={"appKeys": ["app"]}, **limits)
+        super().__init__(3, accounts={"appKeys": ["app"], "reach": "everybody"}, **limits)
         self.app_key = (self.secrets / "app-app").read_bytes().strip()
         self.options, self.sink = options, sink
         if sink:

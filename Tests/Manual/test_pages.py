@@ -115,7 +115,9 @@ class Recipes(unittest.TestCase):
 
         guides = (PAGES / "back-end.md").read_text() + (PAGES / "embedding.md").read_text()
         settings = re.sub(r"(\w+): ", r'"\1": ', blocks("json5")).rstrip(",\n")
-        cluster = self.enterContext(Cluster(**json.loads(f"{{{settings}}}")))
+        sections = json.loads(f"{{{settings}}}")
+        sections["accounts"].setdefault("openRegistration", False)
+        cluster = self.enterContext(Cluster(**sections))
         cluster.start()
         export = f"```sh\nexport SECRETS='{cluster.secrets}'\n```\n"
         output = follow(export + page("back-end", cluster) + page("embedding", cluster), cluster)

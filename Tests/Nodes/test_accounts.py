@@ -159,7 +159,7 @@ def new_address() -> str:
 class Accounts(Case):
     """One node with the default settings."""
 
-    is_strict, size = False, 1
+    size = 1
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -171,7 +171,7 @@ class Accounts(Case):
         cluster = MailCluster(
             cls.size,
             shards=1,
-            accounts={"passwordHashCost": 1, "strict": cls.is_strict, "issuers": issuers},
+            accounts={"passwordHashCost": 1, "issuers": issuers},
             gateway={"proxiesCount": 1},
             controller={"stepMilliseconds": 100},
             hooks=cls.app.hooks("password_reset", "email_confirmation", "account"),
@@ -180,9 +180,6 @@ class Accounts(Case):
         form = serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo
         (cluster.folder / "id.pem").write_bytes(KEY.public_key().public_bytes(*form))
         cluster.start()
-
-    def if_strict(self, refusal: str) -> str:
-        return refusal if self.is_strict else DONE
 
     def confirm(self, user: Client, address: str) -> str:
         event = self.app.take(kind="email_confirmation", user=user.id, email=address)
@@ -296,14 +293,14 @@ class Accounts(Case):
             self.assertEqual(self.try_log_in(anna.name, guess), WRONG)
         self.log_in(anna.name, old)
 
-    def test_strict_refuses_short_common_and_personal_passwords(self) -> None:
+    def test_short_common_and_personal_passwords_are_refused(self) -> None:
         for kind in ["short", "common", "name", "email"]:
             body = {"name": f"person{next(NUMBERS)}x", "email": new_address()}
             password = ({"short": "äöüäöüä", "common": "Snowball"} | body)[kind]
             registered = self.anybody().outcome("POST /v1/users", password=password, **body)
-            self.assertEqual(registered, self.if_strict("invalid_field password"), kind)
+            self.assertEqual(registered, "invalid_field password", kind)
         changed = self.register().outcome(f"PUT {ME}/password", old=PASSWORD, new="Snowball")
-        self.assertEqual(changed, self.if_strict("invalid_field new"))
+        self.assertEqual(changed, "invalid_field new")
 
     def test_a_token_alone_adds_no_way_into_the_account(self) -> None:
         anna, address = self.with_address()
@@ -317,24 +314,23 @@ class Accounts(Case):
             self.assertEqual(stolen.outcome(line, **body), NO_PROOF, line)
             self.assertEqual(stolen.outcome(line, password="a guess", **body), WRONG, line)
         entered = stolen.outcome(f"PATCH {ME}", email=new_address())
-        self.assertEqual(entered, self.if_strict(NO_PROOF))
+        self.assertEqual(entered, NO_PROOF)
         self.assertEqual(stolen.outcome(f"POST {ME}/email"), "not_allowed")
-        # A client that sends the whole profile back does not promote the thief's address.
+        # A client that sends the whole profile back changes nothing.
         fresh = self.log_in(anna.name)
         fresh.do(f"PATCH {ME}", email=fresh.me()["email"])
         self.assertNotIn("unconfirmed_email", fresh.me())
         self.assertEqual(self.reset_event(anna)["email"], address)
 
-    def test_strict_asks_for_proof_before_others_are_logged_out(self) -> None:
+    def test_logging_others_out_needs_proof(self) -> None:
         anna = self.register().renew()
         phone, _ = self.log_in(anna.name), self.log_in(anna.name)
         newest = anna.log_ins()[0]["login"]
         paths = [f"sessions/{newest}", f"devices/{phone.device}", "sessions/others", "users/me"]
         for path in paths:
-            self.assertEqual(anna.outcome(f"DELETE /v1/{path}"), self.if_strict(NO_PROOF), path)
-        if self.is_strict:
-            phone.do("DELETE /v1/sessions/others")
-            self.assert_ended(anna)
+            self.assertEqual(anna.outcome(f"DELETE /v1/{path}"), NO_PROOF, path)
+        phone.do("DELETE /v1/sessions/others")
+        self.assert_ended(anna)
 
     # Addresses
 
@@ -368,7 +364,7 @@ class Accounts(Case):
     def test_an_address_with_a_line_break_is_refused(self) -> None:
         anna, refusal = self.register(), "invalid_field email"
         self.assertEqual(anna.outcome(f"PATCH {ME}", email="a@app.example\r\nBcc: b"), refusal)
-        self.assertEqual(anna.outcome(f"PATCH {ME}", email="no address"), self.if_strict(refusal))
+        self.assertEqual(anna.outcome(f"PATCH {ME}", email="no address"), refusal)
 
     def test_a_reset_code_works_once_and_ends_with_a_new_address(self) -> None:
         anna, address = self.with_address()
@@ -492,15 +488,15 @@ class Accounts(Case):
         anna = self.log_in(anna.name, NEW_PASSWORD)
         self.assertEqual(anna.do(f"GET {ME}/identities")["identities"], [])
 
-    def test_strict_lets_an_id_token_open_one_log_in(self) -> None:
+    def test_an_id_token_opens_one_log_in(self) -> None:
         subject = f"person{next(NUMBERS)}"
         token = id_token(subject)
         self.app.secrets.add(token.rpartition(".")[2])
         first, _ = self.open(assertion=token), self.open(assertion=token)
-        self.assertEqual(len(first.log_ins()), 1 if self.is_strict else 2)
+        self.assertEqual(len(first.log_ins()), 1)
         first.renew()
         replayed = self.anybody().outcome("POST /v1/sessions", assertion=token)
-        self.assertEqual(replayed, self.if_strict(f"{WRONG} assertion"))
+        self.assertEqual(replayed, f"{WRONG} assertion")
         earlier = id_token(subject, iat=int(time.time()) - 5)
         self.cluster.order("user", "revoke", f"~{first.id}")
         late = self.anybody().outcome("POST /v1/sessions", assertion=earlier)
@@ -508,10 +504,10 @@ class Accounts(Case):
         self.assertEqual(self.open(assertion=id_token(subject)).id, first.id)
 
 
-class StrictSplitAccounts(Accounts):
-    """Three nodes with `accounts.strict`, and accounts in two groups."""
+class SplitAccounts(Accounts):
+    """Three nodes, and accounts in two groups."""
 
-    is_strict, size = True, 3
+    size = 3
 
     @classmethod
     def setUpClass(cls) -> None:

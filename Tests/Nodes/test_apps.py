@@ -26,6 +26,7 @@ class Apps(unittest.TestCase):
         url = f"http://127.0.0.1:{self.hook.server_port}/"
         hooks = [{"name": "app", "url": url, "events": ["report"]}]
         accounts = {"passwordHashCost": 1, "openRegistration": False, "appKeys": ["app"]}
+        accounts["reach"] = "everybody"
         self.cluster = self.enterContext(Cluster(3, shards=1, accounts=accounts, hooks=hooks))
         self.cluster.start()
         self.connect()

@@ -18,7 +18,7 @@ WORDED += ["a\u2800b", "a\u3164b", "a\uffa0b"]
 class Fields(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        accounts = {"passwordHashCost": 1, "appKeys": ["app"]}
+        accounts = {"passwordHashCost": 1, "appKeys": ["app"], "reach": "everybody"}
         gateway = {"messagesPerSecond": 0}
         cls.cluster = cls.enterClassContext(Cluster(shards=1, accounts=accounts, gateway=gateway))
         cls.cluster.start()

@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 import unittest
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
@@ -42,7 +43,8 @@ def jwk(algorithm: str, key, kid: str) -> dict:
 
 def token(algorithm: str = "EdDSA", key=None, kid: str = "", **claims) -> str:
     usual = {"iss": "remote", "aud": "chat", "sub": "1", "groups": ["all", "staff"]}
-    claims = usual | {"exp": int(time.time()) + 86_000} | claims
+    # An ID token opens one log-in, so no two may be equal.
+    claims = usual | {"exp": int(time.time()) + 86_000, "jti": str(uuid.uuid4())} | claims
     return jwt.encode(claims, key or KEYS[algorithm], algorithm, {"kid": kid or algorithm})
 
 

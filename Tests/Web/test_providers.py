@@ -23,7 +23,8 @@ class Providers(Check):
     @classmethod
     def setUpClass(cls) -> None:
         cls.issuer = cls.enterClassContext(Issuer("provider"))
-        cls.cluster = Cluster("providers", 1, issuers=[cls.issuer.settings()], appKeys=["app"])
+        accounts = {"issuers": [cls.issuer.settings()], "appKeys": ["app"], "reach": "everybody"}
+        cls.cluster = Cluster("providers", 1, **accounts)
         cls.addClassCleanup(cls.cluster.kill)
         cls.issuer.register(cls.cluster)
 

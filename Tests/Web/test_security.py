@@ -35,7 +35,7 @@ class Security(Check):
     def setUp(self) -> None:
         self.tabs, self.errors = [], []
         issuer = self.issuer = self.enterContext(Issuer("security-provider"))
-        accounts = {"strict": True, "issuers": [issuer.settings(exchange=True)]}
+        accounts = {"issuers": [issuer.settings(exchange=True)]}
         self.cluster = Cluster("security", 1, kind=MailCluster, **accounts)
         self.addCleanup(self.cluster.kill)
         self.mail = self.cluster.servers.mail

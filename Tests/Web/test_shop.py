@@ -83,7 +83,8 @@ class Shop(Check):
         self.tutorial = (PAGES / "shop.md").read_text().replace("8090", str(port))
         members = re.sub(r"(\w+): ", r'"\1": ', first_example(self.tutorial)).rstrip(",\n")
         settings = json.loads(f"{{{members}}}")
-        self.cluster = Cluster("shop", size=3, **settings.pop("accounts"), **settings)
+        accounts = {"openRegistration": False} | settings.pop("accounts")
+        self.cluster = Cluster("shop", size=3, **accounts, **settings)
         self.addCleanup(self.cluster.kill)
         servers, proxies = self.cluster.servers, self.cluster.proxies
         address = re.compile(r"http://127\.0\.0\.1:808([123])\b")

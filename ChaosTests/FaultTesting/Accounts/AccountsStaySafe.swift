@@ -1,6 +1,6 @@
 import Base
 
-/// Checks that a stolen token does not let a thief take over an account, under `accounts.strict`.
+/// Checks that a stolen token does not let a thief take over an account.
 /// The article <doc:Accounts> has the four rules.
 ///
 /// A call with an unknown outcome may or may not have taken effect, so the checker accepts answers

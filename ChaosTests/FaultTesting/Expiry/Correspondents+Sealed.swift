@@ -238,7 +238,8 @@ extension Correspondents {
         let store = Request("PUT", path + "/keys", ["last_resort": newMarker().base64])
         let _: KeyPackagesAnswer = try decode(try ask(store, by: person))
         people[person].session = own
-        let removal = try ask(Request("DELETE", path), by: person).response
+        let proof: JSONValue = ["password": .string(Person.password)]
+        let removal = try ask(Request("DELETE", path, proof), by: person).response
         // An attempt without an answer may have removed it.
         if removal.status != 404 { _ = try decode(removal) { $0 } }
         keys.deviceChanges[person, default: []] += [

@@ -23,12 +23,17 @@ extension FaultPlan {
     }
 
     /// Sections of a configuration file. Of two values for one key, the later one counts.
-    public static func text(of settings: [Setting], indent: String) -> String {
+    ///
+    /// - Parameter accounts: further members of that section, which are not numbers.
+    public static func text(of settings: [Setting], indent: String, accounts: [String] = [])
+        -> String
+    {
         SettingTable.sections.compactMap { section -> String? in
-            let keys = SettingTable.keys(of: section).compactMap { key in
+            var keys = SettingTable.keys(of: section).compactMap { key in
                 settings.last { $0.key.section == section && $0.key.name == key.name }
                     .map { "\(key.name): \($0.value)" }
             }
+            if section == "accounts" { keys += accounts }
             return keys.isEmpty
                 ? nil : "\(indent)\(section): { \(keys.joined(separator: ", ")) },\n"
         }.joined()

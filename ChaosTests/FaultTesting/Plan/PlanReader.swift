@@ -177,8 +177,7 @@ private struct PlanReader {
         }
     }
 
-    /// No token or code may expire. The other scripted users act while the faults last, too, and
-    /// do not give the proof that `accounts.strict` needs.
+    /// No token or code may expire. The other scripted users act while the faults last, too.
     private mutating func checkThefts() {
         if hasClockJumps {
             refuse("thefts", "needs \"nemeses\" without jumps of clocks")

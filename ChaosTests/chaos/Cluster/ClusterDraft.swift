@@ -12,6 +12,9 @@ public struct ClusterDraft: Hashable, Sendable {
     public var shardsCount: Int
     /// Replicas of each group.
     public var replicas: Int
+    /// The clients of a run register themselves.
+    static let accounts = ["openRegistration: true"]
+
     /// The settings objects of the configuration file, as text.
     public var settings: String
     public var ports = FreePorts.usual

@@ -155,9 +155,10 @@ enum SuiteCommand {
     /// All settings in the syntax of a configuration file.
     private static func text(_ settings: ClusterSettings) -> String {
         SettingTable.sections.map { section in
-            let keys = SettingTable.keys(of: section).map {
+            var keys = SettingTable.keys(of: section).map {
                 "\($0.name): \($0.value(in: settings))"
             }
+            if section == "accounts" { keys += ClusterDraft.accounts }
             return "  \(section): { \(keys.joined(separator: ", ")) },\n"
         }.joined()
     }

@@ -101,7 +101,8 @@ extension FaultPlan {
         let places = places(chance)
         var draft = ClusterDraft(
             zones: places.map { zones > 0 ? "z\($0.zone + 1)" : "" }, shardsCount: shards,
-            replicas: 3, settings: Self.text(of: settings, indent: "  "))
+            replicas: 3,
+            settings: Self.text(of: settings, indent: "  ", accounts: ClusterDraft.accounts))
         if hasPlaces { draft.hosts = places.map { $0.host + 1 } }
         if let shape {
             (draft.zones, draft.roles) = (shape.nodes.map(\.zone), shape.nodes.map(\.roles))

@@ -127,7 +127,8 @@ final class PlanRun: TurnTaker {
         configuration.otherState = otherState
         for part in parts { part.configure(&configuration) }
         configuration.settings = FaultPlan.text(
-            of: plan.settings + configuration.ownSettings, indent: "  ")
+            of: plan.settings + configuration.ownSettings, indent: "  ",
+            accounts: ClusterDraft.accounts)
         return try files.write(configuration)
     }
 

@@ -39,8 +39,7 @@ extension RookeryClient {
         try await perform("DELETE", "/v1/devices/\(device.digits)")
     }
 
-    /// Removes a device. If the cluster has the setting `accounts.strict`, that needs a `proof`,
-    /// such as the user's password.
+    /// Removes a device. Another device than this one needs a `proof`, such as the user's password.
     public func removeDevice(_ device: DeviceID, proof: Proof) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/devices/\(device.digits)", proof.encoded())
     }

@@ -28,6 +28,10 @@ public struct NodeRegistration: Hashable, Sendable {
     public var isDraining: Bool
     /// Hashes of the node's configuration and secrets; nil if the node does not report them.
     public var files: FileHashes?
+    /// The settings that say who gets in and finds others; nil if the node does not report them.
+    /// They are not part of `files`, because they change while a node runs, and keep no node from
+    /// joining.
+    public var accounts: AccountRules?
     /// When the node's cluster was created, if that is known. It is only sent in calls between
     /// nodes, and is not stored in the tree.
     public var clusterFounded: WallTime?
@@ -81,6 +85,10 @@ extension NodeRegistration {
             json.key("files")
             files.write(into: &json)
         }
+        if let accounts {
+            json.key("accounts")
+            accounts.write(into: &json)
+        }
         if let clusterFounded {
             json.member("cluster_founded", UInt64(clamping: clusterFounded.milliseconds))
         }
@@ -121,6 +129,7 @@ extension NodeRegistration {
         formats = try Self.formats(object["formats"])
         clusterFounded = object["cluster_founded"]?.integer.map { WallTime(milliseconds: $0) }
         if let value = object["files"] { files = try FileHashes(value) }
+        if let value = object["accounts"] { accounts = try AccountRules(value) }
     }
 
     static func formats(

@@ -1,6 +1,6 @@
 import Base
 
-/// The passwords that `PasswordRules.checkStrictly` refuses as too common.
+/// The passwords that `PasswordRules.accept` refuses as too common.
 ///
 /// Source: the list `passwords` in `zxcvbn/frequency_lists.py` of Debian's `python3-zxcvbn`
 /// 4.4.28-3, which has the most frequent first. These are its first 3,000 entries with 8 or more

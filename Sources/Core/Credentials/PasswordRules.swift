@@ -9,21 +9,18 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
     case hasZeroByte
     /// It is one of the most common passwords.
     case common
-    /// It has enough bytes, but too few characters for the strict rules.
-    case tooFewCharacters
     /// It is the account's name or one of its e-mail addresses.
     case equalsName
 
     public var description: String {
         switch self {
-        case .tooShort: "a password must have at least \(PasswordRules.bytesMinimum) bytes"
+        case .tooShort:
+            "a password must have at least \(PasswordRules.charactersMinimum) characters"
         case .tooManyCharacters:
             "a password must have at most \(PasswordRules.charactersMaximum) characters"
         case .tooManyBytes: "a password must have at most \(PasswordRules.bytesMaximum) bytes"
         case .hasZeroByte: "a password must not contain a zero byte"
         case .common: "this password is too common"
-        case .tooFewCharacters:
-            "a password must have at least \(PasswordRules.charactersMinimum) characters"
         case .equalsName: "a password must not be the account's name or e-mail address"
         }
     }
@@ -34,10 +31,9 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
 /// Keyboards compose letters such as "é" in different ways, so passwords are normalized (NFC)
 /// before they are counted and hashed.
 ///
-/// Source: OWASP ASVS 4.0.3 §2.1 — length matters, composition rules do not.
+/// Source: OWASP ASVS 5.0 §6.2, level 1 — length matters, composition rules do not.
 public enum PasswordRules {
-    public static let bytesMinimum = 8
-    /// Counted in Unicode scalars. Only `checkStrictly` enforces this minimum.
+    /// Unicode scalars.
     public static let charactersMinimum = 8
     /// Unicode scalars.
     public static let charactersMaximum = 128
@@ -51,7 +47,7 @@ public enum PasswordRules {
     public static func accept(_ typed: Bytes) throws(PasswordRefusal) -> Bytes {
         guard typed.count <= typedBytesMaximum else { throw .tooManyBytes }
         let password = CanonicalComposition.normalize(typed)
-        guard password.count >= bytesMinimum else { throw .tooShort }
+        guard password.unicodeScalarsCount >= charactersMinimum else { throw .tooShort }
         guard password.unicodeScalarsCount <= charactersMaximum else { throw .tooManyCharacters }
         guard password.count <= bytesMaximum else { throw .tooManyBytes }
         guard !hasZeroByte(password) else { throw .hasZeroByte }
@@ -59,21 +55,16 @@ public enum PasswordRules {
         return password
     }
 
-    /// Checks the further rules that the setting `accounts.strict` adds for a new password. Its
-    /// comparisons ignore the case of ASCII letters.
+    /// Refuses a new password that is the account's name or address, in any case of ASCII letters.
     ///
-    /// Source: OWASP ASVS 5.0 §6.2, level 1.
     /// - Parameters:
     ///   - password: the result of `accept`.
     ///   - names: the account's name and e-mail addresses. Some may be empty.
-    public static func checkStrictly(_ password: Bytes, of names: [String]) throws(PasswordRefusal)
-    {
-        guard password.unicodeScalarsCount >= charactersMinimum else { throw .tooFewCharacters }
+    public static func check(_ password: Bytes, unlike names: [String]) throws(PasswordRefusal) {
         let lowered = lowercased(password)
         for name in names where lowercased(CanonicalComposition.normalize(Bytes(name))) == lowered {
             throw .equalsName
         }
-        guard !CommonPasswords.all.contains(Bytes(lowered)) else { throw .common }
     }
 
     /// Returns what may have been hashed of a password that somebody types at a log-in: the
@@ -100,9 +91,10 @@ public enum PasswordRules {
     private static func isCommon(_ password: Bytes) -> Bool {
         let lowered = lowercased(password)
         return lowered.allSatisfy { $0 == lowered[0] } || common.contains(Bytes(lowered))
+            || CommonPasswords.all.contains(Bytes(lowered))
     }
 
-    /// Common passwords in lower case that are long enough to pass the other rules.
+    /// Further common passwords in lower case, some of which `CommonPasswords` lacks.
     private static let common: Set<Bytes> = Set(
         """
         password password1 password12 password123 password1234 password! passw0rd p@ssw0rd

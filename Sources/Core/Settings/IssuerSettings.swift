@@ -62,8 +62,7 @@ public struct IssuerSettings: Hashable, Sendable {
     public var subjectClaim: String?
     /// The claim to try first for the display name.
     public var nameClaim: String?
-    /// With the setting `accounts.strict`, users may log in only with ID tokens. This allows the
-    /// issuer's access tokens as well.
+    /// Users may log in only with ID tokens. This allows the issuer's access tokens as well.
     public var allowsAccessTokens = false
     public var web: Web?
 

@@ -34,7 +34,7 @@ public struct OperationFactory: Sendable {
     public func configure(_ request: inout OperationRequest, with settings: GatewaySettings) {
         (request.push, request.serviceName) = (push, serviceName)
         (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
-        (request.attachments, request.isStrict) = (settings.attachments, settings.isStrict)
+        request.attachments = settings.attachments
         request.isRegistrationOpen = settings.isRegistrationOpen
     }
 
@@ -84,7 +84,10 @@ public struct OperationFactory: Sendable {
         }
         guard type is CreateUser.Type else { return nil }
         guard request.isRegistrationOpen || request.isKey(with: .users) else {
-            throw ErrorReport(.notAllowed, "registration is closed: accounts come from the app")
+            throw ErrorReport(
+                .notAllowed,
+                "registration is closed: the operator can run \"clusterctl user create NAME\", give"
+                    + " a server key the right users, or set accounts.openRegistration to true")
         }
         return try CreateAppUser(request)
     }

@@ -158,6 +158,7 @@ public struct NodeInstance: Sendable {
             handleWork(work, result, at: moment, into: &directives)
         case .settingsReloaded(let settings):
             gateway.call { gateway, _ in gateway.change(settings) }
+            coordination?.report(AccountRules(settings))
         case .vitalsMeasured(let vitals): storedVitals = vitals
         case .sampleRequested(let logged): sample(logged: logged, at: moment)
         case .seedResolved(let seed, let count):

@@ -7,10 +7,20 @@ enum AppSettingsReader {
     private static let keysMaximum = 8
 
     static func read(_ section: inout ObjectReader, into settings: inout NodeSettings) {
-        settings.gateway.isRegistrationOpen = section.flagIfAny("openRegistration") ?? true
+        readKeys(&section, into: &settings)
+        settings.gateway.isRegistrationOpen = section.flagIfAny("openRegistration") ?? false
         settings.gateway.hasDirectory = section.flagIfAny("directory") ?? false
-        settings.gateway.isStrict = section.flagIfAny("strict") ?? false
-        settings.gateway.reach = section.choiceIfAny("reach") ?? .everybody
+        // The users of an app, such as a shop's customers, are strangers to each other.
+        settings.gateway.reach =
+            section.choiceIfAny("reach") ?? (settings.appKeys.isEmpty ? .everybody : .sharedChat)
+        if section.flagIfAny("strict") == false {
+            section.refuse(
+                "strict",
+                expected: "removed: accounts are always strict, and that cannot be turned off")
+        }
+    }
+
+    private static func readKeys(_ section: inout ObjectReader, into settings: inout NodeSettings) {
         guard let list = section.listIfAny("appKeys") else { return }
         for case .text(let name) in list.elements.map(\.content)
         where ObjectReader.isPlain(name) && !settings.appKeys.contains(name) {

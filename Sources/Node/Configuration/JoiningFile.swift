@@ -15,19 +15,7 @@ public struct JoiningFile: Sendable {
     /// - Parameter path: a valid configuration file to copy. Without one, the text has only `nodes`
     ///   and `seeds`.
     public init(like path: String?) throws(ConfigurationFailure) {
-        members = try path.map(Self.read)
-    }
-
-    private static func read(_ path: String) throws(ConfigurationFailure) -> [LocatedMember] {
-        let bytes: [UInt8]
-        do throws(FileAccess.Failure) {
-            bytes = try FileAccess.read(
-                PathResolver.current.expandingHome(path),
-                bytesMaximum: ClusterConfiguration.fileBytesMaximum)
-        } catch {
-            throw ConfigurationFailure(file: path, error.message)
-        }
-        return try ConfigurationReader.root(of: bytes, file: path).members
+        members = try path.map(LocatedMember.all(inFile:))
     }
 
     /// Throws if this node's entry would make a configuration file invalid, as with a mistyped host

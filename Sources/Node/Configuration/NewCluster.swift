@@ -49,8 +49,9 @@ public struct NewCluster: Sendable {
             \(nodes.joined(separator: "\n"))
               ],\(Self.mergeRate(sharedBy: nodesPerHost))
               gateway: { connectionsMaximum: \(Self.connectionsMaximum) },
-              // strict: stronger passwords, and users prove who they are before risky changes.
-              accounts: { strict: true },
+              // With true, anybody who reaches a client port can make an account. With false, you
+              // make them: "clusterctl user create NAME".
+              accounts: { openRegistration: false },
               // Notifications for browsers. Put your own address here: push services write to it
               // if something is wrong.
               push: { webpush: { contact: "\(PushSettingsReader.sampleContact)" } },

@@ -93,19 +93,30 @@ public struct NodeMonitor: Sendable {
         // Token keys are not compared here, because they differ during a rotation. The problem
         // `secrets_differ` reports the harmful cases.
         differingFiles =
-            Self.differences(in: "hooks", \.hooks, among: registrations)
-            + Self.differences(in: "accounts.appKeys", \.appKeys, among: registrations)
+            Self.differences(in: "hooks", among: registrations) { $0.files?.hooks }
+            + Self.differences(in: "accounts.appKeys", among: registrations) { $0.files?.appKeys }
+        // Only nodes that serve clients apply these.
+        let rules: [(String, (AccountRules) -> String)] = [
+            ("accounts.openRegistration", { "\($0.isRegistrationOpen)" }),
+            ("accounts.reach", { $0.reach }), ("accounts.directory", { "\($0.hasDirectory)" }),
+        ]
+        for (key, value) in rules {
+            differingFiles += Self.differences(in: key, among: registrations) {
+                $0.has(.gateway) ? $0.accounts.map(value) : nil
+            }
+        }
     }
 
     /// The symptoms that name the nodes whose section of the configuration file differs from that
     /// of most others. The order is fixed, so that all nodes produce the same sentence.
-    private static func differences(
-        in section: String, _ hash: (FileHashes) -> UInt64,
-        among registrations: SortedMap<NodeID, NodeRegistration>
+    /// Nodes that report no value are left out.
+    private static func differences<Value: Comparable & Sendable>(
+        in section: String, among registrations: SortedMap<NodeID, NodeRegistration>,
+        _ value: (NodeRegistration) -> Value?
     ) -> [Symptom] {
-        var sides = SortedMap<UInt64, [NodeID]>()
+        var sides = SortedMap<Value, [NodeID]>()
         for (node, registration) in registrations {
-            if let files = registration.files { sides[hash(files), default: []].append(node) }
+            if let value = value(registration) { sides[value, default: []].append(node) }
         }
         let bySize = sides.values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
         return bySize.dropFirst().map { nodes in

@@ -72,6 +72,7 @@ enum HelpTopics {
                 ("key list", [""]),
                 ("key revoke", ["shop"]),
                 ("token issue", ["anna --device monitor"]),
+                ("user create", ["anna --display-name 'Anna Berg'"]),
                 ("user import", ["people.csv"]),
                 (
                     "import",

@@ -111,6 +111,8 @@ class Cluster(contextlib.ExitStack):
         # The file keeps the first nodes, however many join.
         self.settings["nodes"] = list(self.nodes)
         self.settings |= {"accounts": {"passwordHashCost": 1}} | sections
+        # Most tests register their users.
+        self.settings["accounts"] = {"openRegistration": True} | self.settings["accounts"]
         if required is not None:
             self.make_certificate("ca")
             self.replace_certificate("first")

@@ -102,4 +102,4 @@ class Cluster:
 
 @functools.cache
 def shared_cluster():
-    return Cluster("web", size=3, appKeys=["app"])
+    return Cluster("web", size=3, appKeys=["app"], reach="everybody")

@@ -23,7 +23,6 @@ struct TheftLedger: Sendable {
 
     /// Adds an issuer, and a hook that stands in for the mail server and for the push service.
     static func prepare(_ settings: inout NodeSettings) {
-        settings.gateway.isStrict = true
         settings.issuers = [issuer]
         settings.hooks = SimulatedHook.settings(for: HookSettings.kinds)
     }

@@ -134,7 +134,8 @@ struct Acquaintances: Caller {
     private mutating func deleteAccount() throws(Violation) {
         let old = people.removeFirst()
         groups.removeAll { $0.owner == old.user }
-        guard try call(Request(.deleteOwnUser), as: old).status < 300 else { return }
+        let request = Request("DELETE", "/v1/users/me", ["password": .string(Person.password)])
+        guard try call(request, as: old).status < 300 else { return }
         gone.append(old.user)
     }
 

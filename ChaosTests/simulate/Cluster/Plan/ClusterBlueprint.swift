@@ -169,6 +169,7 @@ struct ClusterBlueprint: Sendable {
         var settings = NodeSettings()
         settings.log.segmentBytes = 256 << 10
         settings.log.batchBytesMaximum = 128 << 10
+        settings.gateway.isRegistrationOpen = true
         settings.gateway.messagesPerSecond = 0
         settings.gateway.heartbeat = .seconds(5)
         settings.drainTimeout = .milliseconds(300)

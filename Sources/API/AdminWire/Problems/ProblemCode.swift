@@ -122,7 +122,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A move, a removal or a split has made no progress for a minute. It is critical while a split leaves partitions without a serving group."
         case .filesDiffer:
-            "The nodes' configuration files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
+            "The nodes' configuration files differ in `hooks`, or in `appKeys`, `issuers`, `openRegistration`, `reach` or `directory` of `accounts`."
         case .groupLarge:
             "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."
@@ -196,7 +196,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A node cannot leave, or other moves and splits wait. While partitions wait, nobody serves their chats or accounts."
         case .filesDiffer:
-            "A hook's events wait while a node without that hook leads their group, and a key works on some nodes only."
+            "A hook's events wait while a node without that hook leads their group, a key works on some nodes only, and clients can use the node with the laxest rules."
         case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
             "Other nodes take over its users and lead its groups. Load balancers send it no clients."

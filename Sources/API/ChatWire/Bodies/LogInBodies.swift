@@ -54,8 +54,6 @@ public struct LogInsAnswer: Hashable, Sendable {
     public var providers: [Provider]
     /// Whether the cluster can send the codes that confirm e-mail addresses.
     public var hasEmailConfirmation = false
-    /// Whether the stricter rules for passwords and log-ins apply: the setting `accounts.strict`.
-    public var isStrict = false
     /// The setting `accounts.reach`, which says whom users can find and write to: `everybody` or
     /// `shared_chat`.
     public var reach: String?
@@ -92,7 +90,8 @@ extension LogInsAnswer: JSONBody {
         json.member("registration", isRegistrationOpen)
         json.member("password_reset", hasPasswordReset)
         json.member("email_confirmation", ifTrue: hasEmailConfirmation)
-        json.member("strict", ifTrue: isStrict)
+        // Clients of 0.9 read here whether risky calls need proof.
+        json.member("strict", true)
         json.member("reach", ifAny: reach)
         json.key("providers")
         json.beginArray()
@@ -114,7 +113,6 @@ extension LogInsAnswer: JSONBody {
         isRegistrationOpen = try fields.flag("registration")
         hasPasswordReset = try fields.flag("password_reset")
         hasEmailConfirmation = try fields.optionalFlag("email_confirmation") ?? false
-        isStrict = try fields.optionalFlag("strict") ?? false
         reach = try fields.optionalText("reach", bytes: 1...64)
         providers = try fields.list("providers") { (fields) throws(ErrorReport) in
             Provider(

@@ -5,8 +5,8 @@ internal import MembershipWire
 // Changes the profile's `email` and, if the caller has proof such as the password, the recovery
 // address, to which codes for resetting the password are mailed.
 extension AccountGuard {
-    /// A caller without proof changes only the profile's `email`, and not the recovery address.
-    /// With `accounts.strict`, such a caller is refused.
+    /// A new address needs proof. In an old log entry without `isStrict`, a caller without proof
+    /// changes only the profile's `email`, and not the recovery address.
     mutating func setEmail(_ text: String, by caller: Caller) -> MembershipRefusal? {
         guard text.utf8.count <= MembershipBounds.emailBytesMaximum else {
             return .invalidField("email")

@@ -140,14 +140,14 @@ extension AccountCommand.Change {
 }
 
 extension AccessChange {
-    /// `isStrict` is the setting `accounts.strict`, with which more changes need proof.
+    /// Fewer changes need proof in an old log entry without `isStrict`.
     fileprivate func needsProof(from caller: Caller) -> Bool {
         guard case .logIn(let own, _, let isStrict) = caller else { return false }
         switch self {
         case .account(.removeDevice(let device)): return isStrict && device != own.device
         case .endLogIn(let id): return isStrict && id != own
         case .account, .endOtherLogIns: return isStrict
-        // Without proof, the profile's `email` can still change; see `AccountGuard.setEmail`.
+        // An unchanged `email` needs no proof, so `AccountGuard.setEmail` decides.
         case .setEmail: return false
         // The address was entered with proof, and the code shows that it is the user's.
         case .confirmEmail: return false

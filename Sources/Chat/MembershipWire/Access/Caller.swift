@@ -5,9 +5,13 @@ public enum Caller: Hashable, Sendable {
     /// The operator, a server key with the right `users`, or somebody who has a valid code for
     /// resetting the password.
     case trusted
-    /// A user with a token. `isStrict` is the setting `accounts.strict` of the node that asks. With
-    /// it, more changes need the password.
+    /// A user with a token. `isStrict` is false only in log entries from nodes of 0.9 and earlier,
+    /// where fewer changes needed proof. Replaying such an entry must give its original result.
     case logIn(LogInID, PasswordProof?, isStrict: Bool)
+
+    public static func user(_ logIn: LogInID, proof: PasswordProof? = nil) -> Caller {
+        .logIn(logIn, proof, isStrict: true)
+    }
 
     public var logIn: LogInID? { if case .logIn(let id, _, _) = self { id } else { nil } }
     public var proof: PasswordProof? {

@@ -28,7 +28,7 @@ struct CreateUser: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         self.request = try request.body(UserRequest.self)
-        password = try NewPassword(self.request.password, in: "password", of: request)
+        password = try NewPassword(self.request.password, in: "password")
         isFromApp = request.isKey(with: .users)
         try request.check(email: self.request.email)
     }

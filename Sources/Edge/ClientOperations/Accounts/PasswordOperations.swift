@@ -69,7 +69,7 @@ struct ResetPassword: Operation {
         let body = try request.body(PasswordResetRequest.self)
         guard let code = AccountCode(text: body.code) else { throw .wrongMailedCode }
         (name, self.code) = (body.name, code)
-        password = try NewPassword(body.password, in: "password", of: request)
+        password = try NewPassword(body.password, in: "password")
     }
 
     /// Checking the code needs the list of revocations of the account's membership group. If the
@@ -124,7 +124,7 @@ struct ChangePassword: Operation, ProvenOperation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(PasswordRequest.self)
         check = ProofCheck(Proof(password: body.old, otp: body.otp), of: request)
-        new = try NewPassword(body.new, in: "new", of: request)
+        new = try NewPassword(body.new, in: "new")
     }
 
     func begin() -> Step { check.account.map(new.hash(for:)) ?? .end(.refused(.unexpectedAnswer)) }

@@ -52,10 +52,10 @@ struct ProofCheck: Sendable {
         guard case .verified(let isRight) = result, let account else { return nil }
         guard isRight else { return verifyNext() }
         isDone = true
-        if case .logIn(let id, _, let isStrict) = caller {
+        if let id = caller.logIn {
             // `PasswordMark` lets the membership group notice if the password has changed since.
             let proof = PasswordProof(PasswordMark(account.hash), code: code)
-            caller = .logIn(id, proof, isStrict: isStrict)
+            caller = .user(id, proof: proof)
         }
         return nil
     }

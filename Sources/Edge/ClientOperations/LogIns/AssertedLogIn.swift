@@ -17,13 +17,11 @@ struct AssertedLogIn: RunningOperation {
     struct Use: AssertionUse {
         fileprivate let body: AssertionRequest
         fileprivate var terms: LogInTerms
-        /// The setting `accounts.strict`, under which an issuer's token opens only one log-in.
-        fileprivate let isStrict: Bool
         fileprivate let time: WallTime
 
         init(_ request: OperationRequest) throws(ErrorReport) {
             body = try request.body(AssertionRequest.self)
-            (terms, isStrict, time) = (request.logInTerms, request.isStrict, request.time)
+            (terms, time) = (request.logInTerms, request.time)
         }
 
         func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
@@ -51,7 +49,7 @@ struct AssertedLogIn: RunningOperation {
         user.avatar = claims.avatar.map { Bytes($0) }
         asserted = AssertedUser(user, until: claims.expires)
         (asserted.issuer, asserted.issued) = (assertion.issuer, assertion.issued)
-        if use.isStrict { asserted.fingerprint = assertion.fingerprint ?? Bytes() }
+        asserted.fingerprint = assertion.fingerprint ?? Bytes()
         self.use = use
         self.use.terms.authenticated = claims.authenticated
         stage = assertion.earlierSubject.map(Stage.findingPresent) ?? .loggingIn

@@ -45,12 +45,7 @@ struct RemoveDevice: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         command = AccountCommand(request.user, .removeDevice(try request.id()))
-        // Only under the setting `accounts.strict` does the call need proof, and so read its body.
-        check = request.isStrict ? try ProofCheck(request) : ProofCheck(Proof(), of: request)
-    }
-
-    static func unavailableFields(for request: OperationRequest) -> [String] {
-        request.isStrict ? [] : ["password", "otp"]
+        check = try ProofCheck(request)
     }
 
     /// A user's call sends the command as an `AccessChange`, with the result of the password check.

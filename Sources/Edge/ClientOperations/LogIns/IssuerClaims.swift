@@ -10,9 +10,6 @@ struct IssuerClaims: Sendable {
     let issuer: IssuerSettings
     let token: SignedClaims
     let claims: JSONObject
-    /// The setting `accounts.strict`. With it, access tokens are refused unless the issuer allows
-    /// them.
-    let isStrict: Bool
     /// The nonce that the client sent to the provider with its log-in. The token must repeat it.
     var nonce: String?
 
@@ -65,7 +62,7 @@ struct IssuerClaims: Sendable {
         guard type != "logout+jwt", claims["events"]?.object == nil else {
             throw .refused("reports a log-out or another event, and is not an ID token")
         }
-        guard isStrict, !issuer.allowsAccessTokens else { return }
+        guard !issuer.allowsAccessTokens else { return }
         // How RFC 9068 §2.1, Keycloak and Cognito mark their access tokens.
         let kind = claims["typ"]?.string?.lowercased()
         if type == "at+jwt" || kind == "bearer" || kind == "dpop"

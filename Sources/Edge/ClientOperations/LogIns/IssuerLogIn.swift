@@ -24,8 +24,6 @@ struct IssuerLogIn: RunningOperation {
     private var state: State
     private let use: any AssertionUse
     private let now: WallTime
-    /// The setting `accounts.strict`.
-    private let isStrict: Bool
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
@@ -41,10 +39,9 @@ struct IssuerLogIn: RunningOperation {
             throw .invalid("iss must name one of accounts.issuers, unless alg is HS256")
         }
         try Self.checkHeader(of: token, from: issuer)
-        state = .checking(
-            IssuerClaims(issuer: issuer, token: token, claims: claims, isStrict: request.isStrict))
+        state = .checking(IssuerClaims(issuer: issuer, token: token, claims: claims))
         (self.use, beganWithCode) = (use, false)
-        (now, isStrict) = (request.time, request.isStrict)
+        now = request.time
     }
 
     init(
@@ -56,7 +53,7 @@ struct IssuerLogIn: RunningOperation {
         else { throw .invalidField("issuer", "must be one whose codes the server exchanges") }
         state = .exchanging(code, issuer)
         (self.use, beganWithCode) = (use, true)
-        (now, isStrict) = (request.time, request.isStrict)
+        now = request.time
     }
 
     mutating func start() -> Step {
@@ -129,7 +126,7 @@ struct IssuerLogIn: RunningOperation {
             try Self.checkHeader(of: token, from: issuer)
             state = .checking(
                 IssuerClaims(
-                    issuer: issuer, token: token, claims: claims, isStrict: isStrict, nonce: nonce))
+                    issuer: issuer, token: token, claims: claims, nonce: nonce))
             return start()
         case .refused(let reason):
             let message = "the issuer \(issuer.name) gives no ID token for it: \(reason)"

@@ -20,9 +20,8 @@ struct VerifiedAssertion: Sendable {
     /// The external id that was derived from `sub`, if the issuer now names its users by another
     /// claim. Accounts that were created before `subjectClaim` was set have this id.
     var earlierSubject: Bytes?
-    /// Identifies an issuer's token, so that under `accounts.strict` it opens only one log-in: the
-    /// SHA-256 of its header and claims. It leaves out the signature, because one text can have
-    /// several valid signatures.
+    /// Identifies an issuer's token, so that it opens only one log-in: the SHA-256 of its header
+    /// and claims. It leaves out the signature, because one text can have several valid signatures.
     var fingerprint: Bytes?
     /// When the node fetched the token from the provider. Nil if a client has sent it.
     var fetched: WallTime?

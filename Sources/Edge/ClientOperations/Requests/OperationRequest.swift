@@ -29,8 +29,6 @@ public struct OperationRequest: Sendable {
     var isRegistrationOpen = false
     /// How many message groups the cluster has. `Int.max` if that is not known.
     public var messageGroupsCount = Int.max
-    /// The setting `accounts.strict`.
-    var isStrict = false
     /// What authenticator apps call the cluster.
     var serviceName = ""
     /// What the node adds to the command of a log-in or a refresh, such as the client's IP address.

@@ -43,7 +43,7 @@ struct CreateAppUser: RunningOperation {
         self.user = user
         name = body.name ?? ""
         password = try body.password.map { typed throws(ErrorReport) in
-            try NewPassword(typed, in: "password", of: request)
+            try NewPassword(typed, in: "password")
         }
     }
 

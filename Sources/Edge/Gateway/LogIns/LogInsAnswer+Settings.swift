@@ -16,7 +16,7 @@ extension LogInsAnswer {
         self.init(
             isRegistrationOpen: settings.isRegistrationOpen,
             hasPasswordReset: notices.sendsResetCodes, providers: providers)
-        (hasEmailConfirmation, isStrict) = (notices.sendsConfirmationCodes, settings.isStrict)
+        hasEmailConfirmation = notices.sendsConfirmationCodes
         reach = settings.reach.rawValue
     }
 }

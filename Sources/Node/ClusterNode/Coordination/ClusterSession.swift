@@ -86,11 +86,13 @@ package struct ClusterSession: Sendable {
     /// A request of the session itself. Its answer proves that a leader existed after `sentAt`.
     private struct PendingRequest {
         /// An inspection reads the registration's znode, and a creation creates it. An announcement
-        /// writes into it that the node is about to stop.
+        /// writes a changed registration into it, such as that the node is about to stop.
         enum Kind { case inspection, creation, announcement, closing }
         var xid: Xid
         var kind: Kind
         var sentAt: Instant
+        /// The registration's `revision` at that time.
+        var revision: Int
     }
 
     /// The ZooKeeper identity that owns the cluster's tables.
@@ -101,14 +103,16 @@ package struct ClusterSession: Sendable {
     static let fenceDelay: Duration = timeout * 2 / 3
     private static let requestInterval: Duration = timeout / 6
     private static let retryInterval: Duration = .milliseconds(500)
-    /// The pause between two attempts to announce that the node is about to stop.
+    /// The pause between two attempts to announce a change of the registration.
     private static let announcementInterval: Duration = .milliseconds(100)
     private static let persistentPaths: [ZnodePath] = ["/rookery", "/rookery/nodes"]
 
     private let path: ZnodePath
     private var registration: Boxed<NodeRegistration>
-    /// Whether others can see that the node is about to stop.
-    private var isAnnounced = false
+    /// Counts the changes of `registration`.
+    private var revision = 0
+    /// The revision that others can see.
+    private var announcedRevision = 0
     private(set) var stage = Stage.away
     private(set) var connection: ConnectionID?
     private var session: ConnectResponse?
@@ -216,13 +220,19 @@ package struct ClusterSession: Sendable {
     ///
     /// If there is no leader now, the session announces it again to the next one.
     mutating func drain(at now: Instant) -> [Directive] {
+        if !registration.value.isDraining { revision += 1 }
         registration.value.isDraining = true
         return mustAnnounce ? [announce(at: now)] : []
     }
 
-    private var mustAnnounce: Bool {
-        registration.value.isDraining && !isAnnounced && stage == .registered
+    /// Changes the registration, which the session's next request announces.
+    mutating func report(_ accounts: AccountRules) {
+        guard accounts != registration.value.accounts else { return }
+        registration.value.accounts = accounts
+        revision += 1
     }
+
+    private var mustAnnounce: Bool { announcedRevision != revision && stage == .registered }
 
     /// Closes the session, and with it the registration.
     mutating func leave(at now: Instant) -> [Directive] {
@@ -330,9 +340,9 @@ package struct ClusterSession: Sendable {
             stage = .left
             confirmedUntil = nil
         case (.creation, nil):
-            isAnnounced = registration.value.isDraining
+            announcedRevision = request.revision
             confirm(request)
-        case (.announcement, nil): isAnnounced = true
+        case (.announcement, nil): announcedRevision = request.revision
         case (.announcement, _?): nextRequest = now + Self.announcementInterval
         case (.inspection, nil) where isOwn(reply) && mayBeExpiring(at: now):
             directives += connection.map { [.disconnect($0)] } ?? []
@@ -424,7 +434,7 @@ package struct ClusterSession: Sendable {
         _ request: ZooKeeperRequest, _ kind: PendingRequest.Kind, at now: Instant
     ) -> Directive {
         let bytes = encode(request)
-        pending = PendingRequest(xid: Xid(lastXid), kind: kind, sentAt: now)
+        pending = PendingRequest(xid: Xid(lastXid), kind: kind, sentAt: now, revision: revision)
         return .send(bytes)
     }
 

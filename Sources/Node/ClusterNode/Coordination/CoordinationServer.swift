@@ -208,6 +208,8 @@ struct CoordinationServer: Sendable {
         session.drain(at: now)
     }
 
+    mutating func report(_ accounts: AccountRules) { session.report(accounts) }
+
     mutating func endSession(at now: Instant) -> [ClusterSession.Directive] {
         session.leave(at: now)
     }

@@ -24,5 +24,14 @@ extension NodeRegistration {
             } ?? NodeRegistration(host: "", zone: "", incarnation: incarnation)
         formats = plan.formats
         files = FileHashes(of: plan)
+        accounts = AccountRules(plan.settings.gateway)
+    }
+}
+
+extension AccountRules {
+    init(_ settings: GatewaySettings) {
+        self.init(
+            isRegistrationOpen: settings.isRegistrationOpen, reach: settings.reach.rawValue,
+            hasDirectory: settings.hasDirectory)
     }
 }

@@ -141,3 +141,7 @@ public struct AccountFile {
         AccountTable.canStandAlone(String(text)) && text == text.lowercased()
     }
 }
+
+extension AccountFile.Account {
+    public init(named name: String) { self.init(name: name) }
+}

@@ -46,7 +46,7 @@ public final class OldHistory {
             warnings.append("\(files.name)/\(path) is left out, because it \(TextFile.zeroBytes)")
         }
         try settle()
-        leaveOutUnsafeAddresses()
+        leaveOutInvalidAddresses()
         warnOfUnreadableChats()
         guard !people.isEmpty else {
             throw ExportFailure("\(files.name) has no people or messages")
@@ -60,31 +60,18 @@ public final class OldHistory {
         try spool.entry(at: chat.places[number])
     }
 
-    /// Removes invalid e-mail addresses, which a cluster with `accounts.strict` would refuse.
-    /// Returns a warning for each.
-    public func leaveOutInvalidAddresses() -> [String] {
-        var warnings: [String] = []
+    /// Removes invalid e-mail addresses, which the cluster would refuse.
+    private func leaveOutInvalidAddresses() {
         for (place, person) in people.enumerated() {
             guard let text = person.email, !text.isEmpty, EmailAddress(text) == nil else {
                 continue
             }
             people[place].email = nil
+            let fault =
+                EmailAddress.hasControlCharacter(text) ? "has a control character" : "is not valid"
             warnings.append(
-                "\(person.origin): the e-mail address of \(person.external) is not valid, and is"
-                    + " left out because of accounts.strict")
-        }
-        return warnings
-    }
-
-    /// Removes e-mail addresses with control characters. A line break in an address would add a
-    /// header to a mail.
-    private func leaveOutUnsafeAddresses() {
-        for (place, person) in people.enumerated()
-        where EmailAddress.hasControlCharacter(person.email ?? "") {
-            people[place].email = nil
-            warnings.append(
-                "\(person.origin): the e-mail address of \(person.external) has a control"
-                    + " character, and is left out")
+                "\(person.origin): the e-mail address of \(person.external) \(fault), and is left"
+                    + " out")
         }
     }
 

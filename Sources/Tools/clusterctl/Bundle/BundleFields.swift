@@ -100,7 +100,7 @@ enum BundleFields {
             "push": .array(settings.push.providers.map { .text($0.rawValue) }),
             "push.texts": .bool(settings.push.showsTexts),
             "accounts.issuers": .integer(Int64(settings.issuers.count)),
-            "accounts.strict": .bool(settings.gateway.isStrict),
+            "accounts.reach": .text(settings.gateway.reach.rawValue),
             "accounts.directory": .bool(settings.gateway.hasDirectory),
             "accounts.openRegistration": .bool(settings.gateway.isRegistrationOpen),
         ]

@@ -25,7 +25,7 @@ enum CommandTable {
         BucketShowCommand.self, BucketOnCommand.self, BucketOffCommand.self,
         BucketCheckCommand.self,
         ChatCommand.self, ChatDeleteCommand.self,
-        UserShowCommand.self, UserDevicesCommand.self,
+        UserCreateCommand.self, UserShowCommand.self, UserDevicesCommand.self,
         UserLogInsCommand.self, UserIdentitiesCommand.self,
         UserListCommand.self, UserExportCommand.self, UserEraseCommand.self,
         UserDisableCommand.self, UserEnableCommand.self, UserResetPasswordCommand.self,

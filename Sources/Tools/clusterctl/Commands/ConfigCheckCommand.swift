@@ -28,12 +28,16 @@ struct ConfigCheckCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let configuration: ClusterConfiguration
+        let retired: [String]
         do throws(ConfigurationFailure) {
+            var path = file
             if let node = options.node {
-                configuration = try NodeFile(of: node, startingAt: file).configuration
+                let own = try NodeFile(of: node, startingAt: file)
+                (path, configuration) = (own.path, own.configuration)
             } else {
                 configuration = try ClusterConfiguration.load(file)
             }
+            retired = try RetiredKeys.warnings(inFile: path)
         } catch {
             let findings = Findings(problems: error.problems.map { ($0.line, $0.message) })
             if options.printsJSON { console.write(json(findings)) }
@@ -42,7 +46,8 @@ struct ConfigCheckCommand: Command {
         }
         let nodes = configuration.nodes.filter { options.node == nil || $0.id == options.node }
         guard !nodes.isEmpty else { throw .usage("\(file) has no such node") }
-        let findings = Self.checkFiles(of: configuration, for: nodes)
+        var findings = Self.checkFiles(of: configuration, for: nodes)
+        findings.warnings += retired
         if options.printsJSON {
             console.write(json(findings))
         } else if findings.problems.isEmpty {

@@ -68,10 +68,6 @@ struct ImportCommand: Command {
         defer { cluster?.revokeKey(&console) }
         try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
-        // A cluster with the setting `accounts.strict` would refuse invalid e-mail addresses.
-        for warning in limits.isStrict ? history.leaveOutInvalidAddresses() : [] {
-            console.writeError(warning)
-        }
         var check = HistoryCheck(history, limits, progress)
         try check.run()
         let summary = try HistoryUpload(history, cluster, check, progress).run(chat, &console)

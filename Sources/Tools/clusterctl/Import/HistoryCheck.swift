@@ -48,8 +48,7 @@ struct HistoryCheck {
         guard let password = person.password else { return }
         do throws(PasswordRefusal) {
             let accepted = try PasswordRules.accept(Bytes(password))
-            guard limits.isStrict else { return }
-            try PasswordRules.checkStrictly(accepted, of: [person.name ?? "", person.email ?? ""])
+            try PasswordRules.check(accepted, unlike: [person.name ?? "", person.email ?? ""])
         } catch { throw person.origin.failure("password: \(error.description)") }
     }
 

@@ -8,9 +8,6 @@ import SystemIO
 struct ImportLimits {
     private(set) var chats = MachineLimits()
     private(set) var attachments = AttachmentSettings()
-    /// The setting `accounts.strict`, with which the cluster has stricter rules for passwords and
-    /// log-ins.
-    private(set) var isStrict = false
     /// Whether files that the cluster would refuse are left out. Otherwise such a file stops the
     /// import before it begins.
     var skipsRefusedFiles = false
@@ -31,7 +28,6 @@ struct ImportLimits {
     mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
         let settings = try options.configuration().settings.node
         (chats, attachments) = (settings.limits, settings.gateway.attachments)
-        isStrict = settings.gateway.isStrict
         let endpoints = try options.endpoints()
         try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
         for setting in try endpoints.read(AdminRoutes.settings()).settings {

@@ -4,8 +4,8 @@ import ChatExports
 import Configuration
 import SystemIO
 
-/// Creates accounts for `import` and `user import`, and links at which people without a password
-/// can set one.
+/// Creates accounts for `import`, `user import` and `user create`, and links at which people
+/// without a password can set one.
 struct NewAccounts {
     /// How long a link for setting a password is valid.
     static let linkDays = 7
@@ -38,9 +38,11 @@ struct NewAccounts {
         return result.map(\.user)
     }
 
-    func link(for user: UserID) throws(ControlFailure) -> String {
+    func link(for user: UserID) throws(ControlFailure) -> String { try resetLink(for: user).link }
+
+    func resetLink(for user: UserID) throws(ControlFailure) -> ResetLink {
         let request = ResetLinkRequest(minutes: Self.linkDays * 24 * 60)
-        return try ask(AdminRoutes.resetLink(.id(user), request)).link
+        return try ask(AdminRoutes.resetLink(.id(user), request))
     }
 
     func ask<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {

@@ -56,7 +56,8 @@ final class ProxiedCluster {
         }
         let text = """
             { cluster: "library", stateDirectory: ".", secretDirectory: "secrets", shards: 1,
-              accounts: { passwordHashCost: 1, directory: true, appKeys: ["app"] },
+              accounts: { passwordHashCost: 1, directory: true, appKeys: ["app"],
+                openRegistration: true, reach: "everybody" },
               hooks: [{ name: "app", url: "\(options.urls[0])/hook",
                         events: ["email_confirmation"] }],
               gateway: { messagesPerSecond: 0 }, nodes: [\(entries.joined(separator: ","))] }

@@ -14,9 +14,9 @@ struct PasswordRulesTests {
         "can be set up to each limit, and not one past it",
         arguments: [
             ("", .tooShort), ("1234567", .tooShort), ("12345679", nil), ("correct horse", nil),
-            ("üüüä", nil), ("üüüx", .tooShort),
-            // Seven bytes when composed, ten as typed.
-            ("u\u{308}u\u{308}u\u{308}x", .tooShort),
+            ("üüüäüüüä", nil), ("üüüäüüü", .tooShort),
+            // Seven characters when composed, eight as typed.
+            ("u\u{308}abcdxy", .tooShort),
             (repeated("ab", 64), nil), (repeated("ab", 64) + "c", .tooManyCharacters),
             // 128 characters, 256 as typed.
             (repeated("e\u{301}a\u{300}", 64), nil),
@@ -26,6 +26,8 @@ struct PasswordRulesTests {
             (repeated("x", 2_045), .tooManyBytes),
             ("correct\0horse", .hasZeroByte), ("password", .common), ("PassWord123", .common),
             ("zzzzzzzz", .common), ("passwordd", nil),
+            // The last of these ends the list.
+            ("Maverick", .common), ("!QAZ2wsx", .common), ("greyhoun", .common),
         ] as [(String, PasswordRefusal?)])
     func limits(typed: String, refusal: PasswordRefusal?) {
         do throws(PasswordRefusal) {
@@ -115,22 +117,17 @@ struct PasswordRulesTests {
     }
 
     @Test(
-        "that the usual rules accept may fail the strict ones",
+        "must differ from the account's name and addresses",
         arguments: [
-            ("correct horse", nil), ("üüüäüüüä", nil), ("üüüäüüü", .tooFewCharacters),
-            // Seven characters when composed, eight as typed.
-            ("u\u{308}abcdxy", .tooFewCharacters),
+            ("correct horse", nil),
             ("anna.berg", .equalsName), ("ANNA.berg", .equalsName), ("anna.berg1", nil),
             ("zo\u{eb}@MAIL.example", .equalsName), ("zo\u{cb}@mail.example", nil),
-            // The last of these ends the list.
-            ("Maverick", .common), ("!QAZ2wsx", .common),
-            ("greyhoun", .common),
         ] as [(String, PasswordRefusal?)])
-    func strictRules(typed: String, refusal: PasswordRefusal?) throws {
+    func names(typed: String, refusal: PasswordRefusal?) throws {
         let password = try PasswordRules.accept(Bytes(typed))
         do throws(PasswordRefusal) {
-            try PasswordRules.checkStrictly(
-                password, of: ["Anna.Berg", "", "zoe\u{308}@mail.example"])
+            try PasswordRules.check(
+                password, unlike: ["Anna.Berg", "", "zoe\u{308}@mail.example"])
             #expect(refusal == nil)
         } catch {
             #expect(error == refusal)

@@ -39,9 +39,9 @@ struct AccessTests {
         #expect(profile.accountVersion == 2 && !app.rig.closed.contains(socket))
     }
 
-    @Test("a new password closes a stranger's socket on her own device", arguments: [false, true])
-    func newPassword(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict)
+    @Test("a new password closes a stranger's socket on her own device")
+    func newPassword() throws {
+        var app = try AccountRig()
         let own = try app.logIn()
         let thief = try app.logIn(beside: own)
         let thiefs = try app.socket(of: thief)
@@ -81,21 +81,20 @@ struct AccessTests {
 
     // MARK: Proof
 
-    @Test("strict accounts need proof for more calls", arguments: [false, true])
-    func proof(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict)
+    @Test("a token alone cannot lock the user out, or change a way in")
+    func proof() throws {
+        var app = try AccountRig()
         let device = try app.logIn().body["device"]?.string ?? ""
         let own = try app.oldLogIn()
-        let calls: [(HTTPMethod, String, member: String, needsProof: Bool)] = [
-            (.patch, Self.me, #","email":"a@b""#, isStrict), (.delete, Self.me, "", isStrict),
-            (.delete, "/v1/devices/\(device)", "", isStrict),
-            (.delete, "/v1/sessions/others", "", isStrict), (.post, Self.me + "/totp", "", true),
-            (.delete, Self.me + "/totp", "", true),
+        let calls: [(HTTPMethod, String, member: String)] = [
+            (.patch, Self.me, #","email":"a@b""#), (.delete, Self.me, ""),
+            (.delete, "/v1/devices/\(device)", ""), (.delete, "/v1/sessions/others", ""),
+            (.post, Self.me + "/totp", ""), (.delete, Self.me + "/totp", ""),
         ]
-        for (method, path, member, needsProof) in calls {
+        for (method, path, member) in calls {
             var copy = app
             let bare = try copy.call(method, path, "{\(member.dropFirst())}", as: own)
-            #expect(needsProof ? bare.summary == "403 password" : bare.status == 204, "\(path)")
+            #expect(bare.summary == "403 password", "\(path)")
             copy = app
             let proven = try copy.call(
                 method, path, #"{"password":"long enough"\#(member)}"#, as: own)
@@ -138,7 +137,7 @@ struct AccessTests {
         let thief = try app.oldLogIn()
         #expect(try app.confirm(as: thief).status == 204)
         app.mails = []
-        #expect(try app.call(.patch, Self.me, #"{"email":"thief@a"}"#, as: thief).status == 204)
+        #expect(try app.call(.patch, Self.me, #"{"email":"thief@a"}"#, as: thief).status == 403)
         #expect(try app.call(.post, Self.me + "/email", as: thief).status == 403)
         for name in ["thief@a", "ADA@home.example"] {
             let answer = try app.call(.post, "/v1/passwords", #"{"name":"\#(name)"}"#)
@@ -172,17 +171,15 @@ struct AccessTests {
         #expect(app.mails.isEmpty)
     }
 
-    @Test(
-        "a line break in an address is always refused, other faults only strictly",
-        arguments: [false, true])
-    func invalidAddress(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict)
+    @Test("an invalid address is refused")
+    func invalidAddress() throws {
+        var app = try AccountRig()
         let own = try app.logIn()
         app.mails = []
         let answers = try [#"a@b\r\nBcc: c@d"#, "a@b, c@d"].map {
             try app.call(.patch, Self.me, #"{"email":"\#($0)"}"#, as: own).summary
         }
-        #expect(answers == ["400 email", isStrict ? "400 email" : "204"] && app.mails.isEmpty)
+        #expect(answers == ["400 email", "400 email"] && app.mails.isEmpty)
     }
 
     // MARK: The second factor, identities and passwords
@@ -220,11 +217,9 @@ struct AccessTests {
         return #"{"assertion":"\#(parts.map { Base64URL.encode($0.encoded()) + "." }.joined())"}"#
     }
 
-    @Test(
-        "a linked identity opens the account, strictly once for each ID token",
-        arguments: [false, true])
-    func identities(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict)
+    @Test("a linked identity opens the account, once for each ID token")
+    func identities() throws {
+        var app = try AccountRig()
         let (old, fresh, path) = (try app.oldLogIn(), try app.logIn(), Self.me + "/identities")
         #expect(try app.call(.post, path, assertion(), as: old).summary == "403 password")
         #expect(try app.call(.post, path, #"{"external":"4711"}"#, as: fresh).status == 403)
@@ -238,7 +233,7 @@ struct AccessTests {
         #expect(opened.body["user"]?.string == fresh.body["user"]?.string)
         app.rig.pass(.seconds(61))
         let again = try app.call(.post, "/v1/sessions", assertion(number: 1))
-        #expect(again.summary == (isStrict ? "401 assertion" : "201"))
+        #expect(again.summary == "401 assertion")
         #expect(try app.call(.delete, Self.me + "/password", as: opened).status == 204)
         #expect(try app.logIn().status == 401)
         #expect(try app.call(.delete, "\(path)/\(id)", as: opened).summary == "403")
@@ -255,17 +250,15 @@ struct AccessTests {
         #expect(try IdentitiesAnswer(decoding: listed.encoded()).identities.count == 2)
     }
 
-    @Test(
-        "only strict accounts refuse a common password, or the user's address",
-        arguments: [false, true])
-    func passwords(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict)
+    @Test("a common password is refused, and so is the user's address")
+    func passwords() throws {
+        var app = try AccountRig()
         let own = try app.logIn()
         for password in ["lacrosse", AccountRig.home] {
             var copy = app
             let body = #"{"old":"long enough","new":"\#(password)"}"#
             let answer = try copy.call(.put, Self.me + "/password", body, as: own)
-            #expect(answer.summary == (isStrict ? "400 new" : "204"))
+            #expect(answer.summary == "400 new")
         }
     }
 

@@ -33,13 +33,10 @@ struct AccountRig {
     private var index: UInt64 = 0
 
     init(
-        isStrict: Bool = false, email: String = home,
+        email: String = home,
         _ change: (inout GatewaySettings) -> Void = { _ in }
     ) throws {
-        rig = Rig {
-            $0.isStrict = isStrict
-            change(&$0)
-        }
+        rig = Rig(change)
         rig.gateway.sendNotices(
             to: [], mail: MailSettings(url: "smtps://a:465", from: "chat@a.example"))
         rig.gateway.issuers = [

@@ -88,14 +88,6 @@ struct IgnoredFieldTests {
         #expect(try rig.response(on: client)?.headers["Rookery-Ignored"] == "until_message")
     }
 
-    @Test func `only strict accounts read a proof for the removal of a device`() throws {
-        var rig = Rig()
-        let (client, body) = (rig.connect(), #"{"password":"a","otp":"1"}"#)
-        try rig.request(.delete, "/v1/devices/6", body: body, token: Self.token, on: client)
-        rig.answer(.membership(.recorded))
-        #expect(try rig.response(on: client)?.headers["Rookery-Ignored"] == "password, otp")
-    }
-
     @Test func `a call frame has them in its body`() throws {
         var rig = Rig()
         let client = try rig.session(Rig.user(0))

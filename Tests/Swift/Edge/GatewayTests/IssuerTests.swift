@@ -16,7 +16,7 @@ struct IssuerTests {
         "issuer": "work", "code": "c", "verifier": .text(verifier), "redirect_uri": "app:/back",
     ]
 
-    private func rig(isStrict: Bool = false, _ change: (inout IssuerSettings) -> Void = { _ in })
+    private func rig(_ change: (inout IssuerSettings) -> Void = { _ in })
         -> Rig
     {
         var issuer = IssuerSettings(
@@ -25,7 +25,7 @@ struct IssuerTests {
             title: "Work", scope: "openid", authorizationEndpoint: "a", tokenEndpoint: "t")
         issuer.web?.exchangesCodes = true
         change(&issuer)
-        var rig = Rig { $0.isStrict = isStrict }
+        var rig = Rig()
         rig.gateway.issuers = [issuer]
         return rig
     }
@@ -100,19 +100,18 @@ struct IssuerTests {
         }
     }
 
-    @Test("a strict cluster refuses access tokens, unless the issuer allows them")
+    @Test("access tokens are refused, unless the issuer allows them")
     func accessTokens() throws {
         for text in [
             token(type: "at+jwt"), token(type: "application/AT+JWT"), token(["typ": "Bearer"]),
             token(["token_use": "access"]),
         ] {
-            #expect(try logIn(text, at: rig()) == seven)
-            #expect(try logIn(text, at: rig(isStrict: true)).contains("is an access token"))
-            let lenient = rig(isStrict: true) { $0.allowsAccessTokens = true }
+            #expect(try logIn(text, at: rig()).contains("is an access token"))
+            let lenient = rig { $0.allowsAccessTokens = true }
             #expect(try logIn(text, at: lenient) == seven)
         }
         #expect(
-            try logIn(token(["typ": "ID", "token_use": "id"]), at: rig(isStrict: true)) == seven)
+            try logIn(token(["typ": "ID", "token_use": "id"]), at: rig()) == seven)
     }
 
     @Test("subjectClaim names the user, and cannot imitate the sub of another")
@@ -214,15 +213,15 @@ struct IssuerTests {
         #expect(rig.works.count == 17)
     }
 
-    @Test("clients learn who exchanges codes, and whether accounts are strict")
+    @Test("clients learn who exchanges codes, and that accounts are strict")
     func offer() throws {
         for isOn in [false, true] {
-            var rig = rig(isStrict: isOn) { $0.web?.exchangesCodes = isOn }
+            var rig = rig { $0.web?.exchangesCodes = isOn }
             let connection = rig.connect()
             try rig.request(.get, "/v1/logins", on: connection)
-            let answer = try LogInsAnswer(
-                decoding: try #require(try rig.response(on: connection)).body)
-            #expect(answer.isStrict == isOn && answer.providers.map(\.isExchangedByNode) == [isOn])
+            let body = try #require(try rig.response(on: connection)).body
+            #expect(try LogInsAnswer(decoding: body).providers.map(\.isExchangedByNode) == [isOn])
+            #expect(try JSONValue.parse(body)["strict"]?.bool == true)
         }
     }
 

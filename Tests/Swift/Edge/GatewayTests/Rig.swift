@@ -43,6 +43,7 @@ struct Rig {
     ) {
         var settings = GatewaySettings()
         settings.messagesPerSecond = 0
+        settings.isRegistrationOpen = true
         change(&settings)
         var urls: SortedMap<NodeID, String> = SortedMap()
         for node in 1...3 { urls[NodeID(UInt16(node))] = "http://127.0.0.1:808\(node)" }

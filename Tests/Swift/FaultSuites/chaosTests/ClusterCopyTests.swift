@@ -39,7 +39,7 @@ struct ClusterCopyTests {
     @Test func `each key of a configuration file is classified`() throws {
         let reference = try JSON5Reader.read(Array(ReferenceText.text().utf8))
         // The reference shows these only in comments.
-        let others = ["seeds", "tls", "mail", "proxy"]
+        let others = ["seeds", "tls", "mail", "proxy", "accounts.reach", "accounts.strict"]
         let keys = ClusterCopy.keys(in: reference) + others
         #expect(Set(keys).isSuperset(of: SettingTable.keys.map { "\($0.section).\($0.name)" }))
         #expect(keys.filter { CopyRule.of($0) == nil } == [])

@@ -144,11 +144,11 @@ import Testing
     @Test(arguments: [
         "single-node", "three-nodes", "five-nodes", "six-nodes-three-zones", "three-regions",
     ])
-    func `a sample has strict accounts, like a new cluster`(name: String) throws {
+    func `a sample lets anybody register, unlike a new cluster`(name: String) throws {
         let sample = try ClusterConfiguration.load(ReferenceTests.configurations + name + ".json5")
         let new = try NewCluster(name: "tea", hosts: ["a"], shardsCount: 1, folder: "/etc")
-        #expect(sample.settings.node.gateway.isStrict)
-        #expect(new.configuration.settings.node.gateway.isStrict)
+        #expect(sample.settings.node.gateway.isRegistrationOpen)
+        #expect(!new.configuration.settings.node.gateway.isRegistrationOpen)
     }
 
     @Test func `the reference has the defaults`() throws {

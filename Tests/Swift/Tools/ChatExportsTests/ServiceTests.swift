@@ -12,7 +12,7 @@ struct ServiceTests {
         ]
     }
 
-    @Test("an invalid address is left out for a strict cluster, with a warning")
+    @Test("an invalid address is left out, with a warning")
     func invalidAddresses() throws {
         var files = slack("[]")
         files["x/users.json"] = """
@@ -20,7 +20,7 @@ struct ServiceTests {
              {"id":"U2","name":"bo","profile":{"email":"bo@example.org"}}]
             """
         let history = try Sample(files).history
-        #expect(history.leaveOutInvalidAddresses().count == 1)
+        #expect(history.warnings.count { $0.contains("U1 is not valid") } == 1)
         #expect(history.people.compactMap(\.email) == ["bo@example.org"])
     }
 

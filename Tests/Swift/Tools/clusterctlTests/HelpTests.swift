@@ -8,7 +8,7 @@ struct HelpTests {
         "group recover", "group cancel", "upgrade finish", "shards", "chat", "backup", "backups",
         "restore", "upgrade begin",
         "user export", "user logins", "user identities", "user unlink", "user reset-totp",
-        "user remove-password", "user revoke",
+        "user remove-password", "user revoke", "user create",
         "user", "user import", "token", "token void", "push", "push test", "mail", "mail test",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",

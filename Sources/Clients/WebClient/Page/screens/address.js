@@ -29,7 +29,7 @@ export function addressControls(security) {
   const state = own.email_confirmed
     ? t("{address} is confirmed. You can log in with it.", { address })
     : purpose;
-  // An address that was entered without proof gets no mail. Only the password changes that.
+  // An address that 0.9 took without proof gets no mail. Only the password changes that.
   const canUse = own.password !== false;
   const unused = email && email !== recovery && email !== unconfirmed && [
     element("p", t("{address} is only in your profile.", { address: isolated(email) })),

@@ -85,7 +85,7 @@ async function replaceLogIn(client, visit, identity) {
   const left = logIns.find(({ login }) => login === visit.replaced);
   await changeOwnAccount(client, async () => {
     await account.logInAgain(identity).catch((error) => {
-      // With `accounts.strict`, ending the old log-in needs proof, so the second visit does it.
+      // Ending the old log-in needs proof, so the second visit does it.
       if (error.code === "not_allowed" && account.needsPrompt) return;
       const explanation = t("This log-in was refused, or belongs to another account.");
       throw error.code === "wrong_credentials" ? Object.assign(error, { explanation }) : error;

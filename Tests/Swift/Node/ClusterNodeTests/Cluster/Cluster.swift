@@ -132,6 +132,7 @@ struct Cluster {
         settings.log.segmentBytes = 64 << 10
         settings.log.batchBytesMaximum = 32 << 10
         settings.gateway.messagesPerSecond = 0
+        settings.gateway.isRegistrationOpen = true
         change(&settings)
         let ids = (1...count).map { NodeID(UInt16($0)) }
         let initialVoters = Array(ids.prefix(replicas ?? count))

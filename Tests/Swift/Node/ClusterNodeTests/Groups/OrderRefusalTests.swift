@@ -154,6 +154,25 @@ struct OrderRefusalTests {
                 == ["hooks in the file of n3 differs from that of n1"])
     }
 
+    @Test("a node with other rules for accounts is named, until it reloads the others' rules")
+    func otherAccountRules() throws {
+        var cluster = try cluster(3)
+        let usual = cluster.nodes[2].plan.settings.gateway
+        var other = usual
+        other.isRegistrationOpen.toggle()
+        other.hasDirectory.toggle()
+        other.reach = .sharedChat
+        for (settings, keys) in [(other, ["directory", "openRegistration", "reach"]), (usual, [])] {
+            cluster.tell(2, .settingsReloaded(settings))
+            cluster.pass(.seconds(11))
+            for node in 0..<3 { cluster.tell(node, .sampleRequested(logged: [])) }
+            cluster.settle()
+            #expect(
+                try problems("files_differ", &cluster).map(\.what).sorted()
+                    == keys.map { "accounts.\($0) in the file of n3 differs from that of n1" })
+        }
+    }
+
     @Test(
         "a move that stands still is cancelled, or goes back by itself", .needsOptimizer,
         arguments: [true, false])
