@@ -19,7 +19,8 @@ class AppIDs(unittest.TestCase):
         cls.hook = cls.enterClassContext(running_hook())
         hook = {"name": "app", "url": f"http://127.0.0.1:{cls.hook.server_port}/"}
         hook |= {"events": ["message", "leave", "report"], "externalIDs": True}
-        settings = {"accounts": {"appKeys": ["app"]}, "controller": {"stepMilliseconds": 100}}
+        accounts = {"appKeys": ["app"], "reach": "everybody"}
+        settings = {"accounts": accounts, "controller": {"stepMilliseconds": 100}}
         cls.cluster = cls.enterClassContext(Cluster(1, shards=1, hooks=[hook], **settings))
         cls.cluster.start()
         cls.cluster.split(1)

@@ -57,7 +57,7 @@ struct CallWriter {
         case .logOut: SceneCall("DELETE", "/v1/sessions/current")
         case .refresh: try refresh(from: [.logIn, .refresh])
         case .reuseRefresh: try refresh(from: [.logIn])
-        case .deleteAccount: SceneCall("DELETE", "/v1/users/me")
+        case .deleteAccount: SceneCall("DELETE", "/v1/users/me", ["password": Self.password])
         case .disable: SceneCall("POST", "/admin/v1/users/\(name)/change", ["action": "disable"])
         case .befriend(let user): SceneCall("POST", "/v1/friends", ["user": .text(try id(user))])
         case .unfriend(let user): SceneCall("DELETE", "/v1/friends/\(try id(user))")
@@ -130,7 +130,9 @@ struct CallWriter {
     /// of scene 17.
     private var namePrefix: String { "scene\(record.number)x-" }
     private var name: String { "\(namePrefix)\(deed.user)" }
-    private var credentials: JSONValue { ["name": .text(name), "password": "what a scene needs"] }
+    private static let password: JSONValue = "what a scene needs"
+
+    private var credentials: JSONValue { ["name": .text(name), "password": Self.password] }
     private var marker: JSONValue { .text(Marker(scene: record.number, deed: deed.index).text) }
 
     private func change(_ body: JSONValue) -> SceneCall { SceneCall("PATCH", "/v1/users/me", body) }

@@ -78,7 +78,7 @@ struct UserCreateCommand: Command {
     private func json(_ user: UserID, _ link: ResetLink?) -> String {
         var json = JSONWriter()
         json.beginObject()
-        json.member("user", "\(user)")
+        json.member("user", user.digits)
         json.member("created", link != nil)
         if let link { link.writeMembers(into: &json) } else { json.member("name", account.name) }
         json.endObject()
