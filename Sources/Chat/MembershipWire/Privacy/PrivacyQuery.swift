@@ -31,40 +31,6 @@ public enum PrivacyQuery: Hashable, Sendable {
     case bansForKey(of: ChatID)
 }
 
-/// The questions whose answers have profiles.
-public enum ProfileQuery: Hashable, Sendable {
-    case account(name: String)
-    case user(UserID)
-    case profiles([UserID])
-    /// Short profiles, without `about` and `data`.
-    case people([UserID])
-
-    /// The same query without a viewer, whose answer hides nothing.
-    public var plain: MembershipQuery {
-        switch self {
-        case .account(let name): .account(name: name)
-        case .user(let user): .user(user)
-        case .profiles(let users): .profiles(users)
-        case .people(let users): .people(users)
-        }
-    }
-}
-
-/// A user who looks at profiles.
-public struct Viewer: Hashable, Sendable {
-    public var user: UserID
-    /// Whether the viewer finds only bots and the members of the viewer's own chats.
-    public var needsSharedChat: Bool
-    /// The viewer's chats. They are sent along for membership groups that do not store the viewer's
-    /// account.
-    public var chats: [ChatID]?
-
-    public init(_ user: UserID, needsSharedChat: Bool = false) {
-        self.user = user
-        self.needsSharedChat = needsSharedChat
-    }
-}
-
 /// A receipt or a signal: it tells other members of a chat that a user is active, so privacy
 /// settings and blocks can withhold it.
 public struct SignOfLife: Hashable, Sendable {
@@ -86,13 +52,6 @@ public struct SignOfLife: Hashable, Sendable {
         self.user = user
         self.chat = chat
         self.audience = audience
-    }
-}
-
-extension MembershipQuery {
-    /// The profiles for a list that a user sees.
-    public static func people(_ users: [UserID], for user: UserID) -> MembershipQuery {
-        .privacy(.profiles(.people(users), for: Viewer(user)))
     }
 }
 
@@ -133,42 +92,6 @@ extension PrivacyQuery: ByteCodable {
         case 160: self = .bansForKey(of: try reader.read())
         case let tag: throw reader.unknown("privacy query", tag: tag)
         }
-    }
-}
-
-extension ProfileQuery: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        switch self {
-        case .account(let name): writer.write(tag: 0, name)
-        case .user(let user): writer.write(tag: 1, user)
-        case .profiles(let users): writer.write(tag: 2, users)
-        case .people(let users): writer.write(tag: 3, users)
-        }
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        switch try reader.read(UInt8.self) {
-        case 0: self = .account(name: try reader.readCountedText())
-        case 1: self = .user(try reader.read())
-        case 2: self = .profiles(try reader.readList())
-        case 3: self = .people(try reader.readList())
-        case let tag: throw reader.unknown("query of profiles", tag: tag)
-        }
-    }
-}
-
-extension Viewer: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        // An addition is a field of a later format. It takes no bytes if it is nil.
-        writer.write(addition: chats)
-        writer.write(needsSharedChat)
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        user = try reader.read()
-        chats = try reader.readAddition()
-        needsSharedChat = try reader.readBool()
     }
 }
 
