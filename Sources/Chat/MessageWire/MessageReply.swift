@@ -31,6 +31,9 @@ public struct Posted: Hashable, Sendable {
     /// The other members at `seq`, in order; empty for duplicates and in chats with over 100
     /// members.
     public var recipients: [UserID]
+    /// Whether the chat has named recipients, of whom the sender's node has then removed those who
+    /// hide their presence. None may be left. This field is not encoded.
+    public var isFiltered = false
 
     public init(
         seq: SequenceNumber, ord: UInt64, time: WallTime, isDuplicate: Bool, recipients: [UserID]

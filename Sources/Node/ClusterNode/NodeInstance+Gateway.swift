@@ -122,7 +122,7 @@ extension NodeInstance {
     /// - An attachment part is read from this node's own replica, if it can be.
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
         if case .command(let command, let chat) = wanted, case .post(let post) = command {
-            let purpose = RequestPurpose.post(request, sender: post.sender)
+            let purpose = RequestPurpose.post(request, sender: post.sender, chat: chat)
             return submit(command, about: chat, for: purpose, at: moment)
         }
         if case .command(.attachment(let command), _) = wanted, command.precedesUse {
@@ -174,14 +174,16 @@ extension NodeInstance {
     /// hide that from the sender. If this node's replicas cannot tell who hides it, `BlockChecks`
     /// holds the answer and asks the recipients' membership groups first.
     mutating func answer(
-        _ request: RequestID, of sender: UserID, with posted: inout Posted, at moment: Moment
+        _ request: RequestID, of sender: UserID, in chat: ChatID, with posted: inout Posted,
+        at moment: Moment
     ) {
+        posted.isFiltered = !posted.recipients.isEmpty
         let unsure = replicas.removeBlockers(
-            of: sender, from: &posted.recipients, in: tables.accounts)
+            of: sender, in: chat, from: &posted.recipients, tables.accounts)
         // A recipient who is connected is not reported as offline, and so needs no check.
         guard unsure.isEmpty || gateway.read({ unsure.allSatisfy($0.connected.isConnected) }) else {
             return blockChecks.hold(
-                posted, of: sender, for: request, unchecked: unsure, tables.accounts,
+                posted, of: sender, in: chat, for: request, unchecked: unsure, tables.accounts,
                 at: moment.monotonic)
         }
         answer(request, with: .message(.posted(posted)), at: moment)
@@ -189,7 +191,7 @@ extension NodeInstance {
 
     /// Sends the queries that `BlockChecks` has collected.
     mutating func askForBlocks(at moment: Moment) {
-        for (group, query) in blockChecks.takeQueries() {
+        for (group, query) in blockChecks.takeQueries(in: tables.format) {
             submit(.lookUp(query), for: .blocks(group), at: moment)
         }
     }

@@ -241,11 +241,11 @@ extension NodeInstance {
         _ purpose: RequestPurpose, _ result: RequestResult, _ submitted: SubmittedRequest,
         at moment: Moment
     ) {
-        if case .post(let request, let sender) = purpose, submitted.repeatedSince == nil,
+        if case .post(let request, let sender, let chat) = purpose, submitted.repeatedSince == nil,
             case .done(let reply) = result,
             var posted = Posted(reply: reply, reusing: &buffers.recipients)
         {
-            answer(request, of: sender, with: &posted, at: moment)
+            answer(request, of: sender, in: chat, with: &posted, at: moment)
             buffers.recipients = posted.recipients
             return
         }
@@ -289,11 +289,11 @@ extension NodeInstance {
         switch purpose {
         case .gateway(let request), .deferrable(let request):
             answer(request, with: response, at: moment)
-        case .post(let request, let sender):
+        case .post(let request, let sender, let chat):
             guard case .message(.posted(var posted)) = response else {
                 return answer(request, with: response, at: moment)
             }
-            answer(request, of: sender, with: &posted, at: moment)
+            answer(request, of: sender, in: chat, with: &posted, at: moment)
         case .attachmentHold(let request): passOn(.attachmentHold(request, response), at: moment)
         case .hook(let request): hooks.handle(response, for: request, at: agreed(moment))
         case .subrequest(let whole, let group):

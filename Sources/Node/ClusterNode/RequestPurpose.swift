@@ -13,7 +13,7 @@ enum RequestPurpose: Sendable {
     case deferrable(RequestID)
     /// A message that a client sends. The acknowledgement lists the offline recipients, and must
     /// leave out those who hide their presence from the sender, for example by a block.
-    case post(RequestID, sender: UserID)
+    case post(RequestID, sender: UserID, chat: ChatID)
     /// A command with which the gateway reserves an attachment that a client's call is about to
     /// use. Its response is held back while a backup captures the groups' states.
     case attachmentHold(RequestID)

@@ -289,18 +289,22 @@ public struct ReplicaSet: Sendable {
     /// sender, for example by a block. Returns the recipients that no replica on this node can
     /// check, who also stay in `recipients`.
     public mutating func removeBlockers(
-        of sender: UserID, from recipients: inout [UserID], in accounts: PartitionMap
+        of sender: UserID, in chat: ChatID, from recipients: inout [UserID],
+        _ accounts: PartitionMap
     ) -> [UserID] {
         // Usually one membership group has all accounts.
         if accounts.shardsCount == 1 {
             let group: ReplicaGroupID = accounts.group(of: ShardID(0))
-            return tryRemovingBlockers(of: sender, from: &recipients, by: group) ? [] : recipients
+            return tryRemovingBlockers(of: sender, in: chat, from: &recipients, by: group)
+                ? [] : recipients
         }
         var (unchecked, shown) = ([UserID](), [UserID]())
         for recipient in recipients {
             var one = [recipient]
             let group: ReplicaGroupID = accounts.accountsGroup(of: recipient)
-            if !tryRemovingBlockers(of: sender, from: &one, by: group) { unchecked += one }
+            if !tryRemovingBlockers(of: sender, in: chat, from: &one, by: group) {
+                unchecked += one
+            }
             shown += one
         }
         recipients = shown
@@ -310,10 +314,11 @@ public struct ReplicaSet: Sendable {
     /// Returns whether this node's replica of `group` knows the current blocks. The replica of a
     /// split group does not, because later blocks go to its successors.
     private mutating func tryRemovingBlockers(
-        of sender: UserID, from recipients: inout [UserID], by group: ReplicaGroupID
+        of sender: UserID, in chat: ChatID, from recipients: inout [UserID],
+        by group: ReplicaGroupID
     ) -> Bool {
         guard case .membership(let index)? = slots[group] else { return false }
-        return membership[index].tryRemovingBlockers(of: sender, from: &recipients)
+        return membership[index].tryRemovingBlockers(of: sender, in: chat, from: &recipients)
             && !hasEnded(group)
     }
 
@@ -422,12 +427,12 @@ extension ReplicaInstance<MembershipMachine> {
     ///
     /// The method is mutating only so that the replica is not copied for each message.
     fileprivate mutating func tryRemovingBlockers(
-        of sender: UserID, from recipients: inout [UserID]
+        of sender: UserID, in chat: ChatID, from recipients: inout [UserID]
     )
         -> Bool
     {
         guard isLeader || raft.configuration.isVoter(raft.identity.member) else { return false }
-        machine.removeBlockers(of: sender, from: &recipients)
+        machine.removeBlockers(of: sender, in: chat, from: &recipients)
         return true
     }
 }

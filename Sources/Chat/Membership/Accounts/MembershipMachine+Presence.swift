@@ -26,16 +26,35 @@ extension MembershipMachine {
 
     /// A sender is told which recipients of a message are offline. This removes the recipients who
     /// hide that from the sender.
-    public func removeBlockers(of sender: UserID, from recipients: inout [UserID]) {
-        recipients.removeAll { hidesAbsence($0, from: sender) }
+    public func removeBlockers(of sender: UserID, in chat: ChatID, from recipients: inout [UserID])
+    {
+        recipients.removeAll { user in
+            // A replica that lags may not have the account yet.
+            index(of: user).map { hidesAbsence($0, from: sender, in: chat) } ?? true
+        }
     }
 
-    /// Whether the user hides from the sender that they are offline: because of a block, or because
-    /// they show their presence only to friends or to nobody. With the choice `contacts`, only a
-    /// block hides it.
-    func hidesAbsence(_ user: UserID, from sender: UserID) -> Bool {
-        guard let index = index(of: user) else { return false }
-        return audience(of: index) == .contacts
+    /// Whether the user hides from the sender of a message in this chat that they are offline.
+    func hidesAbsence(_ index: Int, from sender: UserID, in chat: ChatID) -> Bool {
+        guardsPresence(index, in: chat)
+            ? !showsPresence(index, to: sender) : limitsPresence(index, for: sender)
+    }
+
+    /// Whether the chat must tell its members no more of the user's presence than `watch` does,
+    /// because the user has not agreed to it.
+    ///
+    /// A chat that is not in the user's list counts as a chat request. The list and the chat's
+    /// message group learn of a change of members at different times, so a stranger could otherwise
+    /// add or remove the user, and write in between.
+    func guardsPresence(_ index: Int, in chat: ChatID) -> Bool {
+        format.has(.presenceInRequests)
+            && (users[index].settings[chat]?.request != nil || !users[index].isListed(chat))
+    }
+
+    /// Whether the user has done something to hide their presence from the sender: a block, or the
+    /// choice to show it only to friends or to nobody.
+    func limitsPresence(_ index: Int, for sender: UserID) -> Bool {
+        audience(of: index) == .contacts
             ? users[index].friends.hasBlocked(sender) : !showsPresence(index, to: sender)
     }
 
@@ -43,7 +62,7 @@ extension MembershipMachine {
         users[index].privacy.choices.presence
     }
 
-    private func showsPresence(_ index: Int, to watcher: UserID) -> Bool {
+    func showsPresence(_ index: Int, to watcher: UserID) -> Bool {
         guard !users[index].isDeleted, !users[index].friends.hasBlocked(watcher) else {
             return false
         }

@@ -48,7 +48,7 @@ extension MembershipQuery {
             .users(Array(users.prefix(PushRecipient.usersMaximum)))
         case .privateReaders(let users), .partition(.blockers(_, let users)): .users(users)
         case .blocks(let pairs), .privacy(.absencesHidden(let pairs)): .users(pairs.map(\.by))
-        case .privacy(.withheld(let signs)): .users(signs.flatMap { $0.audience + [$0.user] })
+        case .privacy(.withheld(let signs)): .users(signs.flatMap(\.decidingUsers))
         case .privacy(.profiles(let query, _)): query.plain.reach
         case .privacy(.contacts(let user)), .privacy(.friendRequest(_, let user)):
             .one(.inAccounts(user))
@@ -157,6 +157,16 @@ extension MembershipQuery {
             let excluded = zip(signs, lists).map { $0.audience.filter(Set($1).contains) }
             return .withheld(excluded, privateReaders: readers.sorted())
         default: return whole
+        }
+    }
+}
+
+extension SignOfLife {
+    /// The users whose accounts decide who gets the sign.
+    fileprivate var decidingUsers: [UserID] {
+        switch kind {
+        case .receipt, .signal: audience + [user]
+        case .delivery, .absence: [user]
         }
     }
 }

@@ -27,7 +27,10 @@ extension MembershipMachine {
             return .users(relation == .incoming ? [sender] : [])
         case .withheld(let signs): return withheld(signs)
         case .absencesHidden(let pairs):
-            return .blocks(pairs.filter { hidesAbsence($0.by, from: $0.user) })
+            return .blocks(
+                pairs.filter { pair in
+                    index(of: pair.by).map { limitsPresence($0, for: pair.user) } ?? false
+                })
         case .blockers(let user, let chat):
             guard let index = index(of: chat) else { return .refused(.notFound) }
             let members = chats[index].members.map(\.user)
@@ -70,7 +73,7 @@ extension MembershipMachine {
         return !users[index].sharesReads
     }
 
-    /// Returns the users of the audience who must not get the receipt or signal.
+    /// Returns the users of the audience who must not get the sign.
     private func excluded(from sign: SignOfLife) -> [UserID] {
         guard let index = index(of: sign.user) else {
             guard !holds(sign.user) else { return sign.audience }
@@ -85,12 +88,19 @@ extension MembershipMachine {
             return sign.audience.filter {
                 friends.hasBlocked($0) || has(UserBlock(by: $0, user: sign.user))
             }
-        case .receipt:
-            // If the user has declined the chat request, nobody gets a receipt. While the request
-            // is open, the user's choice of who may see their presence applies to receipts too.
+        case .absence:
+            return sign.audience.filter { hidesAbsence(index, from: $0, in: sign.chat) }
+        case .receipt, .delivery:
+            // If the user has declined the chat request, nobody gets a receipt.
             let request = users[index].settings[sign.chat]?.request
             if request?.isDeclined == true { return sign.audience }
-            if request != nil { return sign.audience.filter { hidesAbsence(sign.user, from: $0) } }
+            if sign.kind == .delivery, guardsPresence(index, in: sign.chat) {
+                return sign.audience.filter { !showsPresence(index, to: $0) }
+            }
+            // Reading is the user's own act, like typing, and it accepts a group chat. That
+            // acceptance may arrive after this query, so only an explicit choice withholds a read
+            // receipt.
+            if request != nil { return sign.audience.filter { limitsPresence(index, for: $0) } }
             return sign.audience.filter(friends.hasBlocked)
         }
     }

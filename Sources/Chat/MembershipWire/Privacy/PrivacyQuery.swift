@@ -8,10 +8,10 @@ public enum PrivacyQuery: Hashable, Sendable {
     case profiles(ProfileQuery, for: Viewer)
     /// No longer supported: leaders refuse it. The case remains so that its tag is not used again.
     case directory(String, position: UInt64, for: Viewer)
-    /// Asks, for each receipt or signal, which users of its audience must not get it.
+    /// Asks, for each sign, which users of its audience must not get it.
     case withheld([SignOfLife])
-    /// A sender is told which recipients of a message are offline. This asks in which of these
-    /// pairs the recipient `by` hides that from the sender `user`.
+    /// Asks in which of these pairs the recipient `by` hides from the sender `user` that they are
+    /// offline. It names no chat, so `withheld` replaces it with `Feature.presenceInRequests`.
     case absencesHidden(among: [UserBlock])
     /// The members of a chat who have blocked a user.
     case blockers(of: UserID, in: ChatID)
@@ -31,14 +31,21 @@ public enum PrivacyQuery: Hashable, Sendable {
     case bansForKey(of: ChatID)
 }
 
-/// A receipt or a signal: it tells other members of a chat that a user is active, so privacy
-/// settings and blocks can withhold it.
+/// Something that tells other members of a chat whether a user is active, so privacy settings and
+/// blocks can withhold it.
 public struct SignOfLife: Hashable, Sendable {
     public enum Kind: UInt8, Hashable, Sendable, ByteCodable {
+        /// A read receipt. Before `Feature.presenceInRequests`, also a delivery receipt.
         case receipt = 0
         /// A typing indicator, or a value that one member's app sends to the others without storing
         /// it.
         case signal = 1
+        /// A delivery receipt. An app sends it by itself, so it shows when the user is online. It
+        /// is withheld wherever a `receipt` is. It needs `Feature.presenceInRequests`.
+        case delivery = 2
+        /// The user's id among the offline recipients in the acknowledgement of a message. It needs
+        /// `Feature.presenceInRequests`.
+        case absence = 3
     }
 
     public var kind: Kind

@@ -183,12 +183,15 @@ struct ListReceipts: Operation {
     private var user: UserID { reader.user }
     private let chat: ChatID
     private let thread: SequenceNumber?
+    /// The signs of each member that the query asks about.
+    private let kinds: [SignOfLife.Kind]
     private var positions: [MemberPositions] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         reader = request.chatReader
         chat = try request.id()
         thread = try request.query.sequence("thread")
+        kinds = request.format.has(.presenceInRequests) ? [.receipt, .delivery] : [.receipt]
     }
 
     func start() -> Step {
@@ -200,7 +203,9 @@ struct ListReceipts: Operation {
         if case .page(.positions(let found)) = answer {
             positions = found
             // Ask whose receipts the caller may not see, because of blocks or privacy settings.
-            let signs = found.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) }
+            let signs = kinds.flatMap { kind in
+                found.map { SignOfLife(kind, of: $0.user, in: chat, to: [user]) }
+            }
             return .ask(.lookUp(.privacy(.withheld(signs))))
         }
         guard let rights = ReceiptRights(answer) else { return nil }
@@ -208,10 +213,14 @@ struct ListReceipts: Operation {
         for (number, member) in positions.enumerated()
         where !rights.recipients(of: number, among: [user]).isEmpty {
             let isShared = rights.sharesReads(user) && rights.sharesReads(member.user)
+            let read = isShared ? member.read : nil
+            // Without delivery receipts, the caller knows only that what was read was delivered.
+            let delivery = (kinds.count - 1) * positions.count + number
+            let isHidden = rights.recipients(of: delivery, among: [user]).isEmpty
             receipts.append(
                 ReceiptsAnswer.Member(
-                    user: member.user, delivered: member.delivered,
-                    read: isShared ? member.read : nil))
+                    user: member.user, delivered: isHidden ? read ?? .zero : member.delivered,
+                    read: read))
         }
         return .end(.body(status: 200, ReceiptsAnswer(receipts: receipts).encoded()))
     }

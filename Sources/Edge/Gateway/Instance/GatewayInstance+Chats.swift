@@ -62,7 +62,7 @@ extension GatewayInstance {
         }
         var receipt = SendReceipt(seq: posted.seq, ord: posted.ord, time: posted.time)
         (receipt.isDuplicate, receipt.isChanged) = (posted.isDuplicate, posted.isChanged)
-        receipt.offline = posted.isDuplicate ? nil : offline(among: posted.recipients)
+        receipt.offline = posted.isDuplicate ? nil : offline(in: posted)
         counters.sent += 1
         if !posted.isDuplicate {
             let nanoseconds = now.monotonic.nanoseconds - since.nanoseconds
@@ -75,8 +75,11 @@ extension GatewayInstance {
     /// The recipients who have no socket on any node. Nil if the chat has named no recipients, as
     /// in a chat with over 100 members. It is `mutating` only so that Swift does not copy the
     /// gateway.
-    private mutating func offline(among recipients: [UserID]) -> [UserID]? {
-        guard !recipients.isEmpty else { return nil }
+    private mutating func offline(in posted: Posted) -> [UserID]? {
+        let recipients = posted.recipients
+        // A node need not check a recipient who is connected. So a hidden recipient must give the
+        // same answer as a connected one, or the difference would tell when they are online.
+        guard !recipients.isEmpty else { return posted.isFiltered ? [] : nil }
         for user in recipients where connected.isConnected(user) {
             return recipients.count == 1 ? [] : recipients.filter { !connected.isConnected($0) }
         }

@@ -32,7 +32,7 @@ extension GatewayInstance {
             case nil: break
             }
         }
-        if let (batch, question) = receipts.beginBatch(for: sessions, at: now) {
+        if let (batch, question) = receipts.beginBatch(for: sessions, in: format, at: now) {
             ask(.lookUp(question), .receipts(batch))
         }
     }

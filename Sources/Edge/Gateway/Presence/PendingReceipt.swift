@@ -19,21 +19,52 @@ struct PendingReceipt: Sendable {
         (self.mark, self.recipients, self.audience) = (mark, recipients, audience)
     }
 
-    /// What the membership group is asked, to find out from whom the receipt must be withheld.
-    var sign: SignOfLife { SignOfLife(.receipt, of: mark.user, in: mark.chat, to: recipients) }
+    /// Whether the mark is both a delivery receipt and a read receipt, and the two have different
+    /// rules.
+    private func hasTwoSigns(in format: ClusterFormat) -> Bool {
+        format.has(.presenceInRequests) && mark.delivered != nil && mark.hasRead
+    }
+
+    /// Adds what the membership group is asked, to find out from whom the receipt must be withheld.
+    func addSigns(in format: ClusterFormat, to signs: inout [SignOfLife]) {
+        func add(_ kind: SignOfLife.Kind) {
+            signs.append(SignOfLife(kind, of: mark.user, in: mark.chat, to: recipients))
+        }
+        add(mark.hasRead || !format.has(.presenceInRequests) ? .receipt : .delivery)
+        if hasTwoSigns(in: format) { add(.delivery) }
+    }
+
+    /// Reads the answers to `addSigns`, which begin at `number`, and moves `number` past them.
+    /// Returns this receipt for those who may get all of it, and the read receipt alone for those
+    /// who may get only that.
+    func allowed(by rights: ReceiptRights, at number: inout Int, in format: ClusterFormat)
+        -> (whole: PendingReceipt, readOnly: PendingReceipt?)
+    {
+        let users = rights.recipients(of: number, among: recipients)
+        number += 1
+        guard hasTwoSigns(in: format) else {
+            return (PendingReceipt(mark, to: users, audience), nil)
+        }
+        let told = rights.recipients(of: number, among: users)
+        number += 1
+        let whole = PendingReceipt(mark, to: told, audience)
+        guard told.count < users.count else { return (whole, nil) }
+        var reading = mark
+        reading.delivered = nil
+        let isTold = Set(told)
+        return (whole, PendingReceipt(reading, to: users.filter { !isTold.contains($0) }, audience))
+    }
 
     /// Adds the frames for this mark. A recipient gets the read position only if both users have
     /// read receipts on, and otherwise only `delivered`.
-    ///
-    /// - Parameter allowed: the recipients that no block or chat request excludes.
     func addFrames(
-        for allowed: [UserID], under rights: ReceiptRights, _ sessions: inout ReceiptSessions,
+        under rights: ReceiptRights, _ sessions: inout ReceiptSessions,
         in table: SessionTable, to frames: inout [ReceiptFrame]
     ) {
-        var rest = allowed
+        var rest = recipients
         if rights.sharesReads(mark.user) {
-            rest = allowed.filter { !rights.sharesReads($0) }
-            let users = rest.isEmpty ? allowed : allowed.filter { rights.sharesReads($0) }
+            rest = recipients.filter { !rights.sharesReads($0) }
+            let users = rest.isEmpty ? recipients : recipients.filter { rights.sharesReads($0) }
             var receipt = Receipt(
                 chat: mark.chat, user: mark.user, delivered: mark.delivered, read: mark.read)
             (receipt.thread, receipt.threadRead) = (mark.thread, mark.threadRead)
@@ -54,6 +85,10 @@ struct PendingReceipt: Sendable {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))
         }
     }
+}
+
+extension Mark {
+    fileprivate var hasRead: Bool { read != nil || threadRead != nil }
 }
 
 extension Receipt {

@@ -23,6 +23,8 @@ struct ReceiptQueue: Sendable {
     /// The receipts that wait for the answer to one query.
     struct Batch: Sendable {
         fileprivate var parts: [(key: Key, receipts: [PendingReceipt])] = []
+        /// The format in which the query was asked, which decides how its answer is read.
+        fileprivate let format: ClusterFormat
         /// Whether the batch is full. More receipts then wait behind it, so the node sends its
         /// query at once, and does not wait for other messages to send with it.
         fileprivate(set) var isFull = false
@@ -80,11 +82,11 @@ struct ReceiptQueue: Sendable {
 
     /// Begins a batch if one is due. Send `question` as a query, and pass the batch to `end` with
     /// the answer.
-    mutating func beginBatch(for table: SessionTable, at now: Instant)
+    mutating func beginBatch(for table: SessionTable, in format: ClusterFormat, at now: Instant)
         -> (batch: Batch, question: MembershipQuery)?
     {
         guard mayBeginBatch else { return nil }
-        var (batch, signs, count) = (Batch(), [SignOfLife](), 0)
+        var (batch, signs, count) = (Batch(format: format), [SignOfLife](), 0)
         while count < ChatReceipts.turnRecipientsMaximum,
             let key = deadlines.popDue(atNanoseconds: now.nanoseconds),
             var chat = chats.removeValue(forKey: key)
@@ -98,7 +100,7 @@ struct ReceiptQueue: Sendable {
             chats[key] = chat
             // Looking for recipients takes time too, even if there are none.
             count += max(chat.readers.count, receipts.reduce(0) { $0 + $1.recipients.count })
-            for receipt in receipts { signs.append(receipt.sign) }
+            for receipt in receipts { receipt.addSigns(in: format, to: &signs) }
             if receipts.isEmpty {
                 schedule(key, at: now)
             } else {
@@ -121,9 +123,9 @@ struct ReceiptQueue: Sendable {
             schedule(key, at: now)
             guard let rights else { continue }
             for receipt in receipts {
-                let allowed = rights.recipients(of: number, among: receipt.recipients)
-                receipt.addFrames(for: allowed, under: rights, &sessions, in: table, to: &frames)
-                number += 1
+                let (whole, readOnly) = receipt.allowed(by: rights, at: &number, in: batch.format)
+                whole.addFrames(under: rights, &sessions, in: table, to: &frames)
+                readOnly?.addFrames(under: rights, &sessions, in: table, to: &frames)
             }
         }
         batchesCount -= 1
