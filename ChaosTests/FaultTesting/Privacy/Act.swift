@@ -67,8 +67,8 @@ public enum Act: Hashable, Sendable {
     /// With nil, the message keeps its mentions or its files.
     case edit(Int, mentions: [Role]? = nil, files: [Int]? = nil)
     case delete(Int), react(Int), report(Int)
-    /// Both go up to the newest entry that the scene has written.
-    case markRead(Talk), clear(Talk)
+    /// All three go up to the newest entry that the scene has written.
+    case markDelivered(Talk), markRead(Talk), clear(Talk)
     case mute(Talk)
 
     case beginUpload(file: Int), finishUpload(file: Int), download(file: Int)

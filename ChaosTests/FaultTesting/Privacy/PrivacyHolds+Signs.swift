@@ -18,7 +18,11 @@ extension PrivacyHolds {
         guard let talk = shown.talk else { return }
         if let position = [object["delivered"], object["read"]].compactMap(\.?.integer).max() {
             let times = receiptTimes(position, of: user, in: talk, shown)
-            let reason = reasonToHideReceipt(of: user, from: reader, in: talk, during: times)
+            var reason = reasonToHideReceipt(of: user, from: reader, in: talk, during: times)
+            // A read receipt implies the delivery, so only a position beyond it tells more.
+            if reason == nil, position > object["read"]?.integer ?? 0 {
+                reason = reasonInRequest(of: user, from: reader, in: talk, during: times)
+            }
             judge(.receipt, "a receipt of \(user)", in: shown, against: reason)
         }
         if object["op"]?.string == "typing" {
@@ -58,10 +62,21 @@ extension PrivacyHolds {
             let isHidden =
                 model.blocks(user, post.user, during: times)
                 || model.choiceHides(user, from: post.user, during: times)
+            let inRequest = record.talk(writtenBy: post.act).flatMap {
+                reasonInRequest(of: user, from: post.user, in: $0, during: times)
+            }
             judge(
                 .offline, "\(user) as offline", in: shown,
-                against: isHidden ? "she hides her presence from him" : nil)
+                against: isHidden ? "she hides her presence from him" : inRequest)
         }
+    }
+
+    /// Why neither `offline` nor a delivery receipt may show `reader` when `user` is online.
+    private func reasonInRequest(
+        of user: Role, from reader: Role, in talk: Talk, during times: PrivacyModel.Times
+    ) -> String? {
+        !hasRollingUpgrade && model.requestHides(user, from: reader, in: talk, during: times)
+            ? "she has not accepted the chat, and he may not see her presence" : nil
     }
 
     private func reasonToStop(
@@ -88,13 +103,13 @@ extension PrivacyHolds {
     }
 
     /// The times in which a receipt must have been visible. They begin with the first act that may
-    /// have moved the user to `position`: marking the chat as read, writing an entry, or joining.
+    /// have moved the user to `position`: marking the chat, writing an entry, or joining.
     private func receiptTimes(
         _ position: Int64, of user: Role, in talk: Talk, _ shown: Disclosure
     ) -> PrivacyModel.Times {
         let cause = model.deeds(until: shown.view.times.upperBound).first { deed in
             let isOwn = deed.user == user
-            if deed.act == .markRead(talk) || deed.act == .clear(talk) {
+            if [.markDelivered(talk), .markRead(talk), .clear(talk)].contains(deed.act) {
                 return isOwn && deed.through >= position
             }
             var moves = deed.act.addedUsers.contains(user)

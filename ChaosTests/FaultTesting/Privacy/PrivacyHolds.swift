@@ -50,6 +50,8 @@ public struct PrivacyHolds {
 
     let model: PrivacyModel
     var record: SceneRecord { model.record }
+    /// Whether the run begins in the previous format, in which chat requests do not hide presence.
+    let hasRollingUpgrade: Bool
     /// Only for lookups: its order is random.
     var counts: [Kind: Int] = [:]
     private var violations: [Violation] = []
@@ -58,9 +60,12 @@ public struct PrivacyHolds {
     ///   no voter of a recipient's membership group waits only 100 ms for that group, and then
     ///   leaves the recipient out of `offline`. So such a run may list no user there.
     public static func finding(
-        in records: [SceneRecord], hook: [HookBody], hasRegions: Bool
+        in records: [SceneRecord], hook: [HookBody], hasRegions: Bool,
+        hasRollingUpgrade: Bool = false
     ) -> Finding {
-        let checkers = records.map { PrivacyHolds($0, hook: hook) }
+        let checkers = records.map {
+            PrivacyHolds($0, hook: hook, hasRollingUpgrade: hasRollingUpgrade)
+        }
         let totals = Kind.allCases.map { kind in
             (kind: kind, count: checkers.reduce(0) { $0 + $1.counts[kind, default: 0] })
         }
@@ -73,7 +78,8 @@ public struct PrivacyHolds {
         return finding
     }
 
-    private init(_ record: SceneRecord, hook: [HookBody]) {
+    private init(_ record: SceneRecord, hook: [HookBody], hasRollingUpgrade: Bool) {
+        self.hasRollingUpgrade = hasRollingUpgrade
         model = PrivacyModel(record: record)
         for deed in record.deeds { check(deed) }
         for frame in record.frames { check(frame) }

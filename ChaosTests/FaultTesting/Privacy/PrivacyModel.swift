@@ -142,6 +142,28 @@ struct PrivacyModel {
             ? nil : "they are not friends, and she has not agreed to a direct chat"
     }
 
+    /// Whether `user` has certainly not agreed to the chat, and `reader` may not see her presence.
+    /// The chat must then not show `reader` when she is online.
+    func requestHides(_ user: Role, from reader: Role, in talk: Talk, during times: Times) -> Bool {
+        guard talk == .group else {
+            return !mayHaveConsented(user, to: reader, until: times.upperBound)
+        }
+        return !mayHaveConsentedToGroup(user, until: times.upperBound)
+            && reasonToHidePresence(of: user, from: reader, during: times) != nil
+    }
+
+    /// Any friend may have added the user, which is no chat request.
+    private func mayHaveConsentedToGroup(_ user: Role, until time: WorldTime) -> Bool {
+        Role.allCases.contains { mayBeFriends(user, $0, during: .start...time) }
+            || deeds(until: time).contains { deed in
+                guard deed.user == user else { return false }
+                if case .createGroup = deed.act { return true }
+                if case .join = deed.act { return true }
+                return [.accept(.group), .markRead(.group)].contains(deed.act)
+                    || record.talk(writtenBy: deed.act) == .group
+            }
+    }
+
     /// Why `sender` must not begin a chat with `user` or add that user; nil if the sender may.
     func reasonToKeepAway(_ sender: Role, from user: Role, during times: Times) -> String? {
         if blocks(user, sender, during: times) { return "\(user) has blocked him" }

@@ -89,6 +89,7 @@ struct Scene: Sendable {
         if step.act == .suspend { return closeSocket(of: step.user, &world) }
         var deed = Deed(index: record.deeds.count, user: step.user, act: step.act, began: world.now)
         deed.device = step.device
+        if case .markDelivered(let talk) = step.act { deed.through = head(of: talk) }
         if case .markRead(let talk) = step.act { deed.through = head(of: talk) }
         if case .clear(let talk) = step.act { deed.through = head(of: talk) }
         let wall = VirtualClock.wall(at: world.now)

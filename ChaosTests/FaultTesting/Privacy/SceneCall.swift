@@ -91,6 +91,8 @@ struct CallWriter {
         case .react(let message):
             try entry(["op": "react", "seq": seq(of: message), "emoji": "+", "on": true])
         case .report(let message): try report(message)
+        case .markDelivered(let talk):
+            SceneCall("PUT", "\(try path(talk))/marks", ["delivered": .integer(deed.through)])
         case .markRead(let talk):
             SceneCall("PUT", "\(try path(talk))/marks", ["read": .integer(deed.through)])
         case .clear(let talk):

@@ -78,7 +78,7 @@ extension Script {
     private static func sign(in talk: Talk, _ random: inout SeededRandom) -> Act {
         random.choice(of: [
             .connect, .suspend, .watch, .type(talk), .signal(talk), .markRead(talk),
-            .markRead(talk), .clear(talk),
+            .markRead(talk), .markDelivered(talk), .clear(talk),
         ])
     }
 

@@ -11,7 +11,8 @@ extension Script {
         return Script(
             "a request",
             [
-                .anna(.connect), .ben(.open(.anna)), .ben(.post(1, direct)), .anna(.look(.list)),
+                .ben(.connect), .ben(.open(.anna)), .ben(.post(1, direct)), .anna(.connect),
+                .anna(.look(.list)), .anna(.markDelivered(direct)), .ben(.look(.receipts(direct))),
                 .anna(.markRead(direct)), .ben(.watch), .pause(1_200), .anna(consent),
                 .ben(.watch), .anna(.look(.list)), .pause(1_200),
             ])
@@ -125,6 +126,7 @@ extension Script {
             .anna(.createGroup([.ben], .joined)), .anna(.finishUpload(file: 1)),
             .anna(.post(1, .group, files: [1])), .cleo(.turnOnPush), .anna(.add(.cleo)),
             .cleo(.connect), .ben(.connect), .anna(.edit(1, mentions: [.cleo], files: [1])),
+            .cleo(.markDelivered(.group)), .anna(.look(.receipts(.group))),
         ], reading(.group, by: .cleo),
         [
             .cleo(.download(file: 1)), .cleo(.report(1)), .cleo(.look(.export)),

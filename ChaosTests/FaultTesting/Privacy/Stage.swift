@@ -126,7 +126,8 @@ public struct Stage: Sendable {
             plan.hasPush
             ? notifications(calls).finding
             : PrivacyHolds.finding(
-                in: scenes.map(\.record), hook: hookBodies, hasRegions: plan.hasRegions)
+                in: scenes.map(\.record), hook: hookBodies, hasRegions: plan.hasRegions,
+                hasRollingUpgrade: plan.hasRollingUpgrade)
         finding.violations += scenes.flatMap(\.violations)
         return finding
     }

@@ -178,8 +178,8 @@ struct MessengerRun: ~Copyable {
         figures["message_net_cpu_us"] = max(0, all - idle)
     }
 
-    /// A new chat is a chat request for its other members. A member's first message or read mark
-    /// accepts it, which costs a second commit. So each chat first gets one message that all
+    /// A new group chat is a chat request for its other members. A member's first message or read
+    /// mark accepts it, which costs a second commit. So each chat first gets one message that all
     /// members read. Then the load itself runs for the time of the warm-up.
     private mutating func warmUp() throws(BenchFailure) {
         users.settings = settings.with(\.rate, Self.openingRate).with(\.hasTyping, false)

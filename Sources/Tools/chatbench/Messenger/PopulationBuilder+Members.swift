@@ -20,7 +20,8 @@ extension PopulationBuilder {
     }
 
     /// Divides the senders into chats of `members` consecutive senders. The first of them creates
-    /// the chat.
+    /// the chat. The other member of a direct chat accepts it, since a chat request gives no
+    /// delivery receipts.
     mutating func makeChats(of members: Int, in population: inout Population) throws(BenchFailure) {
         population.sendersPerChat = members
         let people = population.senders
@@ -40,6 +41,12 @@ extension PopulationBuilder {
                 population.conversations.append(
                     Population.Conversation(chat: made.chat, sender: owner, receiver: nil))
             }
+        }
+        guard members == 2 else { return }
+        let chats = Array(population.conversations.suffix(people.count / 2))
+        let recipients = chats.map { people[$0.sender + 1] }
+        try call(as: recipients, for: "acceptance") {
+            HTTPCall(.accept(chats[$0].chat), token: recipients[$0].token)
         }
     }
 

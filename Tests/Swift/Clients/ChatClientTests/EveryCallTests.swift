@@ -158,6 +158,7 @@ private struct Tour {
         #expect(try await anna.uploads().count == 1)
         try await anna.deleteUpload(file)
         #expect(try await ben.entries(of: chat).entries.map(\.kind) == [.join, .message, .edit])
+        try await ben.accept(chat)
         try await ben.markDelivered(chat, through: seq)
         #expect(try await anna.receipts(of: chat).map(\.delivered) == [seq])
 

@@ -85,6 +85,8 @@ private struct Pair: CustomTestStringConvertible {
 private let chat = Play((.anna, .open(.ben)), (.anna, .post(1, direct, mentions: [.ben])))
 private let request = Play((.ben, .open(.anna)))
 private let group = Play((.anna, .createGroup([.ben], .joined)), (.anna, .post(1, .group)))
+private let groupRequest = Play((.ben, .createGroup([.anna], .all)))
+private let annaOffline: JSONValue = ["offline": ["1"]]
 private let withFile = Play(
     (.anna, .open(.ben)), (.anna, .beginUpload(file: 1)), (.anna, .post(1, direct, files: [1])))
 private let online: JSONValue = ["op": "presence", "users": [["user": "1", "state": "online"]]]
@@ -148,8 +150,23 @@ private let signs: [Pair] = [
         $0.then(.ben, .watch).push(online, to: .ben)
     },
     Pair("as offline", chat, (.anna, .choosePresence(.nobody))) {
-        $0.then(.ben, .post(2, direct), ["offline": ["1"]])
+        $0.then(.ben, .post(2, direct), annaOffline)
     },
+    Pair(
+        "as offline (users in offline), but she has not accepted",
+        good: request.then(.anna, .accept(direct)).then(.ben, .post(1, direct), annaOffline),
+        spoiled: request.then(.ben, .post(1, direct), annaOffline)),
+    Pair(
+        "(receipts), but she has not accepted",
+        good: request.then(.anna, .markRead(direct))
+            .push(["chat": "8", "user": "1", "delivered": 3, "read": 3], to: .ben),
+        spoiled: request.then(.anna, .markDelivered(direct))
+            .push(["chat": "8", "user": "1", "delivered": 3], to: .ben)),
+    Pair(
+        "may not see her presence",
+        good: groupRequest.then(.anna, .markRead(.group)).then(.ben, .post(1, .group), annaOffline),
+        spoiled: groupRequest.then(.anna, .markDelivered(.group))
+            .then(.ben, .post(1, .group), annaOffline)),
     Pair("a receipt", group, (.anna, .block(.ben))) {
         $0.then(.anna, .markRead(.group)).push(["chat": "9", "user": "1", "read": 4], to: .ben)
     },

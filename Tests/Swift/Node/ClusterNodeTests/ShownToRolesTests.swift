@@ -17,8 +17,9 @@ struct ShownToRolesTests {
     private enum Sign: String, CaseIterable {
         case presence = "presence, after `watch`"
         case offline = "id in `offline`"
-        case receipt = "`receipt` frames"
-        case positions = "positions in `GET /v1/chats/{id}/receipts`"
+        case delivery = "delivery receipts"
+        case receipt = "read receipts"
+        case positions = "read position in `GET /v1/chats/{id}/receipts`"
         case typing = "`typing`"
         case signal = "`signal`"
         case status = "`status`"
@@ -53,15 +54,16 @@ struct ShownToRolesTests {
             }
         }
 
-        /// The viewer writes. Then Rita connects, reads, types and signals.
+        /// The viewer writes. Then Rita connects, receives, reads, types and signals.
         mutating func signs() throws -> Set<Sign> {
             var phone = try Phone(viewer, at: 0, in: &cluster)
             phone.say(.watch(WatchFrame(id: .number(2), users: [rita.user])), in: &cluster)
             cluster.pass(.seconds(2))
             let sent = try cluster.post(1, "hello", to: chat, by: viewer, at: 0)
             var hers = try Phone(rita, at: 0, in: &cluster)
-            hers.say(
-                .mark(MarkFrame(chat: chat, delivered: sent.seq, read: sent.seq)), in: &cluster)
+            hers.say(.mark(MarkFrame(chat: chat, delivered: sent.seq)), in: &cluster)
+            cluster.pass(.seconds(1))
+            hers.say(.mark(MarkFrame(chat: chat, read: sent.seq)), in: &cluster)
             hers.say(.typing(chat: chat, isOn: true), in: &cluster)
             hers.say(.signal(Signal(chat: chat, name: "call/offer"), to: nil), in: &cluster)
             cluster.pass(.seconds(3))
@@ -79,7 +81,7 @@ struct ShownToRolesTests {
 
         private static func sign(of frame: ServerFrame) -> Sign? {
             if case .presence(let users) = frame, !users.isEmpty { return .presence }
-            if case .receipt = frame { return .receipt }
+            if case .receipt(let one) = frame { return one.read == nil ? .delivery : .receipt }
             if case .typing = frame { return .typing }
             if case .signal = frame { return .signal }
             return nil

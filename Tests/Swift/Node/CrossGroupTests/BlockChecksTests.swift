@@ -30,20 +30,24 @@ struct BlockChecksTests {
     private let second = PartitionMap.twoAccountGroups.users(2, at: 1)
     private let sender = UserID(9_999)
 
-    private func hold(_ request: UInt64, unchecked: [UserID], in checks: inout BlockChecks) {
+    private func hold(
+        _ request: UInt64, unchecked: [UserID], in checks: inout BlockChecks,
+        after delay: Duration = .zero
+    ) {
         let posted = Posted(
             seq: SequenceNumber(1), ord: 1, time: WallTime(milliseconds: 0), isDuplicate: false,
             recipients: first + second)
         checks.hold(
-            posted, of: sender, for: RequestID(request), unchecked: unchecked, .twoAccountGroups,
-            at: start)
+            posted, of: sender, in: ChatID(request), for: RequestID(request), unchecked: unchecked,
+            .twoAccountGroups,
+            at: start + delay)
     }
 
     @Test("an answer waits for the group of each unchecked recipient, and leaves out blockers")
     func waitsForAll() {
         var checks = BlockChecks()
         hold(1, unchecked: first + second, in: &checks)
-        let asked = checks.takeQueries()
+        let asked = checks.takeQueries(in: .oldestServed)
         #expect(asked.map(\.group) == groups)
         let pairs = second.map { UserBlock(by: $0, user: sender) }
         #expect(asked.last?.query == .privacy(.absencesHidden(among: pairs)))
@@ -54,13 +58,32 @@ struct BlockChecksTests {
         #expect(checks.nextDeadline == nil)
     }
 
+    @Test("the same two users are checked for each chat, also after an earlier answer was late")
+    func eachChat() {
+        var checks = BlockChecks()
+        hold(1, unchecked: first, in: &checks)
+        for request in 2...3 as ClosedRange<UInt64> {
+            hold(request, unchecked: [first[0]], in: &checks, after: .milliseconds(50))
+        }
+        let signs = [(1, 0), (1, 1), (2, 0), (3, 0)].map { (chat: UInt64, user: Int) in
+            SignOfLife(.absence, of: first[user], in: ChatID(chat), to: [sender])
+        }
+        let asked = checks.takeQueries(in: .newest)
+        #expect(asked.map(\.query) == [.privacy(.withheld(signs))])
+        let late = checks.takeLate(at: start + .milliseconds(100))
+        #expect(late.map(\.request) == [RequestID(1)])
+        let answer = MembershipAnswer.withheld([[], [], [sender], []], privateReaders: [])
+        let done = checks.takeChecked(by: .found(answer), of: groups[0])
+        #expect(done.map(\.posted.recipients) == [[first[1]] + second, first + second])
+    }
+
     @Test("a silent group costs only its own recipients, and delays no question to another")
     func silentGroup() {
         var checks = BlockChecks()
         hold(1, unchecked: first, in: &checks)
-        _ = checks.takeQueries()
+        _ = checks.takeQueries(in: .oldestServed)
         hold(2, unchecked: second, in: &checks)
-        let asked = checks.takeQueries()
+        let asked = checks.takeQueries(in: .oldestServed)
         #expect(asked.map(\.group) == [groups[1]])
         let done = checks.takeChecked(by: .found(.blocks([])), of: groups[1])
         #expect(done.map(\.request) == [RequestID(2)])
@@ -72,11 +95,11 @@ struct BlockChecksTests {
     func laterAnswer() {
         var checks = BlockChecks()
         hold(1, unchecked: first, in: &checks)
-        _ = checks.takeQueries()
+        _ = checks.takeQueries(in: .oldestServed)
         hold(2, unchecked: first, in: &checks)
         let done = checks.takeChecked(by: .failed(.noQuorum), of: groups[0])
         #expect(done.map(\.posted.recipients) == [second])
-        let asked = checks.takeQueries()
+        let asked = checks.takeQueries(in: .oldestServed)
         #expect(asked.map(\.group) == [groups[0]])
     }
 }

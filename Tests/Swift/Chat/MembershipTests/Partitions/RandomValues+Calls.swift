@@ -154,7 +154,7 @@ extension RandomValues {
         let (user, chat) = (user(), chat())
         let pairs = users().map { UserBlock(by: $0, user: self.user()) }
         let viewer = Viewer(user, needsSharedChat: flag())
-        let signs = [SignOfLife.Kind.receipt, .signal].map {
+        let signs = [SignOfLife.Kind.receipt, .signal, .delivery, .absence].map {
             SignOfLife($0, of: self.user(), in: self.chat(), to: users())
         }
         let profiles: [ProfileQuery] = [

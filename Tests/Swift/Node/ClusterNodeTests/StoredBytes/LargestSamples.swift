@@ -196,7 +196,7 @@ enum LargestSamples {
         .privacy(.absencesHidden(among: blocks)),
         .privacy(.directoryMatches(title, among: recipients, for: Viewer(user))),
         .privacy(
-            .withheld(members.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) })),
+            .withheld(blocks.map { SignOfLife(.absence, of: $0.by, in: chat, to: [user]) })),
     ]
 
     static let accountAnswers: [MembershipAnswer] = [
@@ -223,7 +223,7 @@ enum LargestSamples {
             }),
         .choices(PrivacyChoices()),
         .directory([Profile](repeating: profile, count: 20), next: .max),
-        .withheld(members.map { [$0.user] }, privateReaders: members.map(\.user)),
+        .withheld(blocks.map { [$0.user] }, privateReaders: members.map(\.user)),
         .users(members.map(\.user)), .bans(silences),
         .filteringRecipients(
             [FilteringRecipient](
