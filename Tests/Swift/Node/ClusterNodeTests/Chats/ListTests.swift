@@ -72,6 +72,10 @@ struct ListTests {
     @Test(arguments: [0, 3])
     mutating func `members who have blocked the sender are not named as offline`(node: Int) throws {
         let chat = try cluster.createGroup(anna, [ben, cleo], at: 0)
+        for person in [ben, cleo] {
+            try cluster.perform("POST /v1/chats/\(chat.digits)/accept", by: person)
+        }
+        cluster.pass(.milliseconds(100))
         #expect(
             try cluster.post(1, "hi", to: chat, by: anna, at: node).offline == [
                 ben.user, cleo.user,
@@ -84,7 +88,7 @@ struct ListTests {
         cluster.pass(.seconds(2))
         #expect(
             try cluster.post(3, "hi", to: chat, by: anna, at: node).offline
-                == (node == 0 ? [cleo.user] : nil))
+                == (node == 0 ? [cleo.user] : []))
     }
 
     @Test mutating func `a new member gets the digest before the first readable entry`() throws {
