@@ -27,7 +27,10 @@ extension MembershipMachine {
             return .users(relation == .incoming ? [sender] : [])
         case .withheld(let signs): return withheld(signs)
         case .absencesHidden(let pairs):
-            return .blocks(pairs.filter { hidesAbsence($0.by, from: $0.user) })
+            return .blocks(
+                pairs.filter { pair in
+                    index(of: pair.by).map { limitsPresence($0, for: pair.user) } ?? false
+                })
         case .blockers(let user, let chat):
             guard let index = index(of: chat) else { return .refused(.notFound) }
             let members = chats[index].members.map(\.user)
@@ -43,47 +46,6 @@ extension MembershipMachine {
         case .bansForKey(let chat):
             return living(chat).map { .bans(chats[$0].extras.bans) } ?? .refused(.notFound)
         }
-    }
-
-    // MARK: Profiles
-
-    private func shown(_ answer: MembershipAnswer, to viewer: Viewer) -> MembershipAnswer {
-        if case .profiles(let profiles) = answer {
-            return .profiles(profiles.compactMap { shown($0, to: viewer) })
-        }
-        guard case .account(var account) = answer else { return answer }
-        guard apps.isBot(account.user) || finds(account.user, viewer) else {
-            return .refused(.notFound)
-        }
-        if hidesStatus(account.user, from: viewer.user) { account.status = nil }
-        return .account(account)
-    }
-
-    /// Everybody may see a bot, since its server key can write in chats of which it is not a
-    /// member.
-    func shown(_ profile: Profile, to viewer: Viewer) -> Profile? {
-        guard apps.isBot(profile.user) || finds(profile.user, viewer) else { return nil }
-        var profile = profile
-        if hidesStatus(profile.user, from: viewer.user) { profile.status = nil }
-        return profile
-    }
-
-    private func hidesStatus(_ user: UserID, from viewer: UserID) -> Bool {
-        has(UserBlock(by: user, user: viewer))
-    }
-
-    /// Whether the viewer may find the user. A viewer with `needsSharedChat` finds only users who
-    /// have one of the viewer's chats in their chat list.
-    func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
-        guard viewer.needsSharedChat, user != viewer.user else { return true }
-        guard let one = index(of: user) else { return false }
-        guard let other = index(of: viewer.user) else {
-            // The viewer's account is in another group, so the query has brought its chats along.
-            return viewer.chats?.contains(where: users[one].isListed) ?? false
-        }
-        let (fewer, more) =
-            users[one].chats.count < users[other].chats.count ? (one, other) : (other, one)
-        return users[fewer].chats.contains { users[more].isListed($0) }
     }
 
     // MARK: Receipts and signals
@@ -111,7 +73,7 @@ extension MembershipMachine {
         return !users[index].sharesReads
     }
 
-    /// Returns the users of the audience who must not get the receipt or signal.
+    /// Returns the users of the audience who must not get the sign.
     private func excluded(from sign: SignOfLife) -> [UserID] {
         guard let index = index(of: sign.user) else {
             guard !holds(sign.user) else { return sign.audience }
@@ -126,12 +88,19 @@ extension MembershipMachine {
             return sign.audience.filter {
                 friends.hasBlocked($0) || has(UserBlock(by: $0, user: sign.user))
             }
-        case .receipt:
-            // If the user has declined the chat request, nobody gets a receipt. While the request
-            // is open, the user's choice of who may see their presence applies to receipts too.
+        case .absence:
+            return sign.audience.filter { hidesAbsence(index, from: $0, in: sign.chat) }
+        case .receipt, .delivery:
+            // If the user has declined the chat request, nobody gets a receipt.
             let request = users[index].settings[sign.chat]?.request
             if request?.isDeclined == true { return sign.audience }
-            if request != nil { return sign.audience.filter { hidesAbsence(sign.user, from: $0) } }
+            if sign.kind == .delivery, guardsPresence(index, in: sign.chat) {
+                return sign.audience.filter { !showsPresence(index, to: $0) }
+            }
+            // Reading is the user's own act, like typing, and it accepts a group chat. That
+            // acceptance may arrive after this query, so only an explicit choice withholds a read
+            // receipt.
+            if request != nil { return sign.audience.filter { limitsPresence(index, for: $0) } }
             return sign.audience.filter(friends.hasBlocked)
         }
     }

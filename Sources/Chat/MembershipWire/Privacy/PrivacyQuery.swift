@@ -8,10 +8,10 @@ public enum PrivacyQuery: Hashable, Sendable {
     case profiles(ProfileQuery, for: Viewer)
     /// No longer supported: leaders refuse it. The case remains so that its tag is not used again.
     case directory(String, position: UInt64, for: Viewer)
-    /// Asks, for each receipt or signal, which users of its audience must not get it.
+    /// Asks, for each sign, which users of its audience must not get it.
     case withheld([SignOfLife])
-    /// A sender is told which recipients of a message are offline. This asks in which of these
-    /// pairs the recipient `by` hides that from the sender `user`.
+    /// Asks in which of these pairs the recipient `by` hides from the sender `user` that they are
+    /// offline. It names no chat, so `withheld` replaces it with `Feature.presenceInRequests`.
     case absencesHidden(among: [UserBlock])
     /// The members of a chat who have blocked a user.
     case blockers(of: UserID, in: ChatID)
@@ -31,48 +31,21 @@ public enum PrivacyQuery: Hashable, Sendable {
     case bansForKey(of: ChatID)
 }
 
-/// The questions whose answers have profiles.
-public enum ProfileQuery: Hashable, Sendable {
-    case account(name: String)
-    case user(UserID)
-    case profiles([UserID])
-    /// Short profiles, without `about` and `data`.
-    case people([UserID])
-
-    /// The same query without a viewer, whose answer hides nothing.
-    public var plain: MembershipQuery {
-        switch self {
-        case .account(let name): .account(name: name)
-        case .user(let user): .user(user)
-        case .profiles(let users): .profiles(users)
-        case .people(let users): .people(users)
-        }
-    }
-}
-
-/// A user who looks at profiles.
-public struct Viewer: Hashable, Sendable {
-    public var user: UserID
-    /// Whether the viewer finds only bots and the members of the viewer's own chats.
-    public var needsSharedChat: Bool
-    /// The viewer's chats. They are sent along for membership groups that do not store the viewer's
-    /// account.
-    public var chats: [ChatID]?
-
-    public init(_ user: UserID, needsSharedChat: Bool = false) {
-        self.user = user
-        self.needsSharedChat = needsSharedChat
-    }
-}
-
-/// A receipt or a signal: it tells other members of a chat that a user is active, so privacy
-/// settings and blocks can withhold it.
+/// Something that tells other members of a chat whether a user is active, so privacy settings and
+/// blocks can withhold it.
 public struct SignOfLife: Hashable, Sendable {
     public enum Kind: UInt8, Hashable, Sendable, ByteCodable {
+        /// A read receipt. Before `Feature.presenceInRequests`, also a delivery receipt.
         case receipt = 0
         /// A typing indicator, or a value that one member's app sends to the others without storing
         /// it.
         case signal = 1
+        /// A delivery receipt. An app sends it by itself, so it shows when the user is online. It
+        /// is withheld wherever a `receipt` is. It needs `Feature.presenceInRequests`.
+        case delivery = 2
+        /// The user's id among the offline recipients in the acknowledgement of a message. It needs
+        /// `Feature.presenceInRequests`.
+        case absence = 3
     }
 
     public var kind: Kind
@@ -86,13 +59,6 @@ public struct SignOfLife: Hashable, Sendable {
         self.user = user
         self.chat = chat
         self.audience = audience
-    }
-}
-
-extension MembershipQuery {
-    /// The profiles for a list that a user sees.
-    public static func people(_ users: [UserID], for user: UserID) -> MembershipQuery {
-        .privacy(.profiles(.people(users), for: Viewer(user)))
     }
 }
 
@@ -133,42 +99,6 @@ extension PrivacyQuery: ByteCodable {
         case 160: self = .bansForKey(of: try reader.read())
         case let tag: throw reader.unknown("privacy query", tag: tag)
         }
-    }
-}
-
-extension ProfileQuery: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        switch self {
-        case .account(let name): writer.write(tag: 0, name)
-        case .user(let user): writer.write(tag: 1, user)
-        case .profiles(let users): writer.write(tag: 2, users)
-        case .people(let users): writer.write(tag: 3, users)
-        }
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        switch try reader.read(UInt8.self) {
-        case 0: self = .account(name: try reader.readCountedText())
-        case 1: self = .user(try reader.read())
-        case 2: self = .profiles(try reader.readList())
-        case 3: self = .people(try reader.readList())
-        case let tag: throw reader.unknown("query of profiles", tag: tag)
-        }
-    }
-}
-
-extension Viewer: ByteCodable {
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(user)
-        // An addition is a field of a later format. It takes no bytes if it is nil.
-        writer.write(addition: chats)
-        writer.write(needsSharedChat)
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        user = try reader.read()
-        chats = try reader.readAddition()
-        needsSharedChat = try reader.readBool()
     }
 }
 
