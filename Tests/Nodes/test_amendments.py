@@ -42,7 +42,8 @@ class Amendments(unittest.TestCase):
         shown = [edited[name] for name in ["text", "type", "data", "edited", "reactions"]]
         like = {"emoji": "👍", "count": 1, "users": [edited["from"]]}
         self.assertEqual(shown, ["bus", "shop/order", {"state": "shipped"}, 24, [like]])
-        self.assertTrue(deleted["deleted"] and deleted["body_hash"])
+        self.assertTrue(deleted["deleted"])
+        self.assertNotIn("body_hash", json.dumps(page))
         self.assertNotIn("secret", json.dumps(page))
         self.assertTrue(self.amend("react", 2, emoji="👍", on=True)["duplicate"])
         self.assertEqual(self.amend("edit", 3, text="again")["field"], "seq")

@@ -151,9 +151,8 @@ class AppIDs(unittest.TestCase):
             [row] = [row for row in rows if path == f"/v1/chats/{row['chat']}"]
             merged = {"state": "paid", "parcel": {"id": "J1"}}
             self.assertEqual((row["data"], row["unread"]), (merged, 0))
-            # Clients that do not know the setting need the hash for the digest.
             self.assertEqual(row["last"]["settings"], {"data": merged})
-            self.assertIn("body_hash", row["last"])
+            self.assertNotIn("body_hash", row["last"])
         group = {"kind": "group", "members": [], "data": {}}
         self.call(403, "POST /v1/chats", group, emil["token"])
 

@@ -4,7 +4,7 @@ import json
 import re
 import unittest
 
-from harness import digests, nodes
+from harness import nodes
 from harness.nodes import attempts
 from harness.people import Device, Person, server_key
 
@@ -160,7 +160,7 @@ class Privacy(Check):
         entries = anna.entries(group)
         self.assert_has(entries[question], reactions=None)
         self.assert_has(entries[spam], deleted=True, text=None)
-        self.assertEqual(digests.wrong_entries(entries.values()), [])
+        self.assertNotIn("body_hash", json.dumps(entries))
 
     def test_edits_show_the_present_text_to_those_who_can_read_their_message(self):
         anna, ben, cleo = self.anna, self.ben, self.cleo
@@ -179,11 +179,12 @@ class Privacy(Check):
         self.assertEqual(ben.found("two") + cleo.found("three"), [])
         only = ben.page(group, "&only=messages")["entries"]
         self.assertEqual([entry["seq"] for entry in only], [seq])
-        for reader, device in [(ben, bens), (cleo, cleos)]:
-            page, pushes = reader.page(group), device.got(op="entry")
-            before = reader.entries(group)[pushes[0]["seq"] - 1]["digest"]
-            wrong = digests.wrong_entries(page["entries"], page.get("digest_before", "0"))
-            self.assertEqual(wrong + digests.wrong_entries(pushes, before), [])
+        for reader, device, hashes in [(ben, bens, set()), (cleo, cleos, {"0" * 16})]:
+            entries, pushes = reader.entries(group), device.got(op="entry")
+            for push in pushes:
+                self.assertEqual(push["digest"], entries[push["seq"]]["digest"])
+            for shown in [pushes, entries.values()]:
+                self.assertEqual({one["body_hash"] for one in shown if "body_hash" in one}, hashes)
 
     def test_mentions_and_files_follow_edits_and_deletions(self):
         anna, ben = self.anna, self.ben
@@ -195,10 +196,10 @@ class Privacy(Check):
         self.assertEqual([ben.download(file)[0] for file in [wrong, right]], [404, 200])
         anna.post(group, "no map", op="edit", seq=seq, attachments=[])
         self.assertEqual(ben.download(right)[0], 404)
-        self.assertEqual(digests.wrong_entries(ben.entries(group).values()), [])
+        digests = [entry["digest"] for entry in ben.entries(group).values()]
         anna.post(group, op="delete", seq=seq)
         self.assert_has(ben.rows()[group], mentions=None)
-        self.assertEqual(digests.wrong_entries(ben.entries(group).values()), [])
+        self.assertEqual([entry["digest"] for entry in ben.entries(group).values()][:-1], digests)
         anna.call("DELETE", f"/v1/attachments/{wrong}")
         listed = anna.call("GET", "/v1/attachments")["attachments"]
         self.assertEqual([upload["attachment"] for upload in listed], [right])

@@ -28,6 +28,8 @@ struct ChatLog: Sendable {
         if known.ord != entry.ord { return "ord" }
         if known.from != entry.from || known.kind != entry.kind { return "kinds or senders" }
         if known.clientID != entry.clientID { return "ids" }
+        if known.target != entry.target { return "targets" }
+        if known.users != entry.users || known.role != entry.role { return "users or roles" }
         if known.hasFirstText, entry.hasFirstText, known.text != entry.text { return "texts" }
         if known.time != entry.time { return "times" }
         // Keep the version with the original text: `CountsAreExact` needs the mentions of a message

@@ -50,7 +50,7 @@ struct ChatAcrossLoss {
 
     private func flaw(of row: EntryRow) -> String? {
         let old = before?.rows[row.seq]
-        // A digest covers all entries up to its own, so equal digests prove equal prefixes.
+        // An entry that has taken the place of a lost one has another digest.
         if old.map({ $0.digest != row.digest }) ?? (row.seq > before?.head ?? .max) {
             if row.seq <= keptThrough { return "has another entry \(row.seq) than before" }
             return row.followsMembership ? nil : "has an entry \(row.seq) that it never had"

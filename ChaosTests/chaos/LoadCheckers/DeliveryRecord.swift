@@ -9,8 +9,8 @@ public struct DeliveryRecord: Sendable {
         let chat: ChatID
     }
 
-    /// For each chat, the digest at `seq` n has index n - 1, as the first device received it.
-    private var digests: [ChatID: [UInt64]] = [:]
+    /// For each chat, the hash of entry n has index n - 1, as the first device received it.
+    private var hashes: [ChatID: [UInt64]] = [:]
     private var heads: [Key: SequenceNumber] = [:]
     public private(set) var entriesCount = 0
     public private(set) var violations: [LoadViolation] = []
@@ -31,18 +31,18 @@ public struct DeliveryRecord: Sendable {
         if entry.seq != before.next { report(.gap, "\(name) after \(before)") }
         heads[key] = entry.seq
         let index = Int(entry.seq.rawValue) - 1
-        let known = digests[entry.chat]?.count ?? 0
+        let known = hashes[entry.chat]?.count ?? 0
         if index == known {
-            digests[entry.chat, default: []].append(entry.digest)
-        } else if index < known, digests[entry.chat]?[index] != entry.digest {
-            report(.difference, "\(name) with another digest than other devices")
+            hashes[entry.chat, default: []].append(Self.hash(of: entry))
+        } else if index < known, hashes[entry.chat]?[index] != Self.hash(of: entry) {
+            report(.difference, "\(name) with another digest or text than other devices")
         }
     }
 
     /// Compares the entries that devices received with a log that was read back.
     public func check(against reading: ChatReading) -> [LoadViolation] {
-        let seen = digests[reading.chat] ?? []
-        for (entry, digest) in zip(reading.entries, seen) where entry.digest != digest {
+        let seen = hashes[reading.chat] ?? []
+        for (entry, hash) in zip(reading.entries, seen) where Self.hash(of: entry) != hash {
             let text =
                 "\(reading.chat):\(entry.seq) on \(reading.node) differs from what devices received"
             return [LoadViolation(.difference, text)]
@@ -57,6 +57,13 @@ public struct DeliveryRecord: Sendable {
     /// The last entry that the device received.
     public func head(of chat: ChatID, on device: Int) -> SequenceNumber {
         heads[Key(device: device, chat: chat)] ?? .zero
+    }
+
+    /// A digest covers no text, so this adds the part of the text that even a preview has.
+    private static func hash(of entry: EntryFrame) -> UInt64 {
+        let text = entry.text ?? Bytes()
+        let start = text.slice(0..<min(text.count, EntryFrame.previewScalarsCount))
+        return XXH64.hash(start, seed: entry.digest)
     }
 
     private mutating func report(_ kind: LoadViolation.Kind, _ text: String) {

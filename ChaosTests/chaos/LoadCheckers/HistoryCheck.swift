@@ -12,7 +12,7 @@ public enum HistoryCheck {
         for reading in readings {
             violations += nothingIsDoubled(in: reading)
             violations += sequenceIsGapless(in: reading)
-            violations += DigestChain.holds(in: reading)
+            violations += digestsDiffer(in: reading)
         }
         violations += acknowledgedIsStored(messages, in: readings)
         violations += replicasAgree(readings)
@@ -102,6 +102,18 @@ public enum HistoryCheck {
         }
         if seq != reading.head { report("ends at \(seq), its head is \(reading.head)") }
         return violations
+    }
+
+    /// No two entries of a chat have the same digest. Bots derive the ids of their answers from it.
+    public static func digestsDiffer(in reading: ChatReading) -> [LoadViolation] {
+        // Only for lookups: its order is random.
+        var seen: [UInt64: SequenceNumber] = [:]
+        for entry in reading.entries {
+            guard let first = seen.updateValue(entry.seq, forKey: entry.digest) else { continue }
+            let text = "\(reading.chat) on \(reading.node): \(first) and \(entry.seq)"
+            return [LoadViolation(.difference, "\(text) have the same digest")]
+        }
+        return []
     }
 
     /// All nodes return the same entries, and the same number of them.

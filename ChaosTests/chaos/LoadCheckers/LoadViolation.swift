@@ -11,8 +11,7 @@ public struct LoadViolation: Hashable, Sendable, CustomStringConvertible {
         case gap
         /// A message is before one that was acknowledged before it was sent.
         case disorder
-        /// Two nodes or devices have different histories, or a digest does not follow from the
-        /// chain.
+        /// Two nodes or devices have different histories, or two entries have the same digest.
         case difference
         /// A chat has a message that was never sent.
         case invented

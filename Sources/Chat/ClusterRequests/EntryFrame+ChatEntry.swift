@@ -19,10 +19,7 @@ extension EntryFrame {
         users = entry.users
         role = entry.role
         for detail in entry.details { show(detail) }
-        // Clients calculate the chat's digest, a running hash, from the hash of each entry's
-        // content. That hash is sent if a client may be unable to calculate it: the parsed value of
-        // `data` does not give back its exact bytes, and clients need not hash the newer fields.
-        if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
+        if entry.isWithheldEdit { bodyHash = 0 }
     }
 
     private mutating func show(_ detail: EntryDetail) {
@@ -41,7 +38,8 @@ extension EntryFrame {
         case .banned: isBanned = true
         case .chatDeleted: isChatDeleted = true
         case .silencedUntil(let time): silencedUntil = time
-        case .source, .streak: break
+        // The hash of a content would reveal a deleted text, so it stays in the cluster.
+        case .source, .streak, .bodyHash: break
         case .thread(let first): thread = first
         case .replies(let replies): self.replies = replies
         case .lifetime(let lifetime): expires = lifetime.end
@@ -58,16 +56,6 @@ extension EntryFrame {
         case .deleted: isDeleted = true
         case .changed: isChanged = true
         case .reactions(let reactions): self.reactions = reactions
-        case .bodyHash(let hash): bodyHash = hash
-        }
-    }
-
-    /// The entry for a chat list. A list shortens a long text to a preview, so the client needs the
-    /// hash of the whole text.
-    public init(listing entry: ChatEntry, chat: ChatID) {
-        self.init(entry, chat: chat)
-        if text?.count ?? 0 >= Self.previewScalarsCount {
-            bodyHash = EntryDigest.bodyHash(of: entry)
         }
     }
 
@@ -75,11 +63,7 @@ extension EntryFrame {
     /// which the caller writes in front. A large entry is replaced by its preview, a shortened
     /// copy.
     public static func pushedTail(of entry: ChatEntry, chat: ChatID) -> Bytes {
-        var frame = EntryFrame(entry, chat: chat)
-        let tail = frame.encodedTail()
-        guard tail.count >= wholeBytesMaximum else { return tail }
-        frame.bodyHash = EntryDigest.bodyHash(of: entry)
-        return frame.preview().encodedTail()
+        EntryFrame(entry, chat: chat).encodedTailForPush()
     }
 }
 

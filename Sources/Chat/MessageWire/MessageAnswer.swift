@@ -26,8 +26,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case updates([ChatUpdate], isDone: Bool)
     /// The members who get a transient notice, such as typing. Ascending.
     case recipients([UserID])
-    /// The first entry that the user may read, and the running hash (digest) of the chat's log
-    /// before it.
+    /// The first entry that the user may read, and the digest of the entry before it. Only gateways
+    /// of format 7 ask for it.
     case start(SequenceNumber, digestBefore: UInt64)
     /// Answers `search`.
     case found(SearchPage)

@@ -8,7 +8,7 @@ struct ChatPosition: Hashable, Sendable {
     /// The number of messages up to `head`. Other entries, such as joins and reactions, do not
     /// count.
     var ord: UInt64 = 0
-    /// The running hash of the chat's log at `head`.
+    /// The chain at `head`, a running hash of the chat's log (`EntryDigest`).
     var digest: UInt64 = 0
     /// The time of the entry at `head`.
     var time = WallTime(milliseconds: .min)

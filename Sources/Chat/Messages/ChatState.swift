@@ -70,7 +70,7 @@ struct ChatState: Sendable {
     /// Whether a snapshot must store the chat's row, because it cannot be derived from the entries.
     var needsRow: Bool {
         recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || storedRare != nil
-            || !endedMemberships.isEmpty || isDeleted
+            || !endedMemberships.isEmpty || isDeleted || entries.boundary != nil
     }
 
     /// Roughly its size in memory, without its entries.

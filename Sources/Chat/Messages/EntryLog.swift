@@ -9,10 +9,10 @@ internal import MessageWire
 /// all entries. `seq`, `ord` and `digest` are not in the encoded bytes, because they follow from
 /// the earlier entries. An entry's `Place` provides them in memory.
 ///
-/// An entry's `ord` is the number of messages up to and including it. Its `digest` is the running
-/// hash of the chat's log. An amendment is an edit, a deletion, a reaction or a pin. The chat's
-/// index of amendments is a tree that leads from each amended message to a summary of them
-/// (`AmendmentTree`).
+/// An entry's `ord` is the number of messages up to and including it. Its `digest` is the one that
+/// clients see, while `end` has the chain (`EntryDigest`). An amendment is an edit, a deletion, a
+/// reaction or a pin. The chat's index of amendments is a tree that leads from each amended message
+/// to a summary of them (`AmendmentTree`).
 struct EntryLog: Sendable {
     private struct Place: Sendable {
         let digest: UInt64
@@ -54,10 +54,18 @@ struct EntryLog: Sendable {
     let base: ChatPosition
     /// The chat's position at the last entry.
     private(set) var end: ChatPosition
+    /// Nil until the chat's first command in format 8.
+    private(set) var boundary: DigestBoundary?
 
-    init(after base: ChatPosition = ChatPosition()) {
+    init(after base: ChatPosition = ChatPosition(), boundary: DigestBoundary? = nil) {
         self.base = base
         end = base
+        self.boundary = boundary
+    }
+
+    /// Lets all further entries show header digests.
+    mutating func beginHeaderDigests() {
+        if boundary == nil { boundary = DigestBoundary(lastChained: head) }
     }
 
     /// The `seq` of the newest entry.
@@ -105,8 +113,16 @@ struct EntryLog: Sendable {
         let stop = pieces[piece].content.count
         count += 1
         bytesCount += stop - start
+        var digest = end.digest
+        if !boundary.showsChain(at: end.head) {
+            let seq = end.head
+            digest = pieces[piece].content.withUnsafeBytes {
+                EntryDigest.headerDigest(
+                    of: UnsafeRawBufferPointer(rebasing: $0[start...]), at: seq)
+            }
+        }
         pieces[piece].places.append(
-            Place(digest: end.digest, end: UInt32(stop), messages: UInt32(end.ord - base.ord)))
+            Place(digest: digest, end: UInt32(stop), messages: UInt32(end.ord - base.ord)))
     }
 
     /// The index of the piece for an entry of this size.
@@ -220,8 +236,10 @@ struct EntryLog: Sendable {
 
     var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }
 
-    /// The digest at an entry of this log, or at the position just before it (`base.head`).
-    func digest(at seq: SequenceNumber) -> UInt64 {
+    /// The chain from which the digest of the entry after `seq` follows; 0 if that entry shows a
+    /// header digest. `seq` is an entry of this log, or the position just before it (`base.head`).
+    func seed(after seq: SequenceNumber) -> UInt64 {
+        guard boundary.showsChain(at: seq.next) else { return 0 }
         if seq == base.head { return base.digest }
         let (piece, offset) = find(seq)
         return pieces[piece].places[offset].digest

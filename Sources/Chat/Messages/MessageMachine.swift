@@ -161,6 +161,7 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func follow(_ format: ClusterFormat) {
         rules.format = format
         chats.beginsRecentMessages = rules.has(.threadReadPositions)
+        chats.beginsHeaderDigests = rules.has(.headerDigests)
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.
@@ -514,6 +515,7 @@ public struct MessageMachine: ReplicatedMachine {
             return .refused(.invalidField("action"))
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
+        if rules.has(.headerDigests) { chat.entries.beginHeaderDigests() }
         let reply = chat.change(change, at: applied, under: rules, into: &effects)
         if rules.has(.threadReadPositions) { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)

@@ -3,7 +3,7 @@
 /// Programs store these positions, so later releases must still decode them. The encoding is the
 /// JavaScript library's: an object with `"seq-time-digest"` for each chat.
 public struct InboxPositions: Hashable, Sendable {
-    /// The last handled entry of a chat. `digest` is the running hash of the chat's log up to it.
+    /// The last handled entry of a chat. `digest` is a hash that identifies it.
     /// If the entry at `seq` has another digest, the cluster was restored from a backup and has
     /// lost the entry. The reader then goes on after `time`.
     struct Position: Hashable, Sendable {

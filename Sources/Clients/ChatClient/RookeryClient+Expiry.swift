@@ -28,7 +28,7 @@ extension EntryFrame {
     /// The entry as the cluster shows it after its deletion.
     func deleted() -> EntryFrame {
         var rest = EntryFrame(chat: chat, seq: seq, ord: ord, time: time, from: from, kind: kind)
-        (rest.digest, rest.bodyHash, rest.clientID) = (digest, bodyHash, clientID)
+        (rest.digest, rest.clientID) = (digest, clientID)
         (rest.target, rest.thread, rest.replies) = (target, thread, replies)
         rest.isDeleted = true
         return rest

@@ -5,7 +5,7 @@ import ChatWire
 /// the cluster still has.
 ///
 /// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers.
-/// Each entry has a digest, which is a running hash of the log up to it. If the last reported entry
+/// Each entry has a digest, which tells it from such a new entry. If the last reported entry
 /// still has the same digest, nothing up to it was lost. Otherwise the search ends at the last
 /// entry whose time is not after that of the reported one, because times never decrease within a
 /// chat.

@@ -124,7 +124,8 @@ extension Schema {
         "EntryFrame",
         [
             "chat": id, "seq": number, "ord": ord, "time": time, "from": id,
-            "kind": choice(EntryKind.self), "digest": hash, "body_hash?": hash, "client_id?": text,
+            "kind": choice(EntryKind.self), "digest": hash, "client_id?": text,
+            "body_hash?": hash.noting("Zeros, in an edit of a message that the user cannot read."),
             "text?": text, "type?": text, "data?": anyJSON, "reply_to?": number,
             "mentions?": list(id), "mention_all?": flag, "attachments?": list(text),
             "reactions?": list(reaction), "deleted?": flag, "expired?": flag,
@@ -140,11 +141,7 @@ extension Schema {
         ])
 
     public static let entryPage: Schema = object(
-        "EntryPage",
-        [
-            "entries": list(entry), "head": head, "digest_before?": hash,
-            "people?": list(userProfile),
-        ])
+        "EntryPage", ["entries": list(entry), "head": head, "people?": list(userProfile)])
 
     /// The members of all imported entries. `source` is the entry's id in the system that it comes
     /// from.

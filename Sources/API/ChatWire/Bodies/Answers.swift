@@ -31,10 +31,6 @@ public struct EntryPage: Hashable, Sendable {
     public var entries: [EntryFrame]
     /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
-    /// Each entry has a running hash of the chat's log, its digest, which clients can verify. If
-    /// the page starts with the first entry that the user may read, this is the digest of the entry
-    /// before it.
-    public var digestBefore: UInt64?
     /// The profiles of the users in `entries`, without `about` and `data`. Only a cluster whose
     /// `accounts.reach` is `shared_chat` sends them.
     public var people: [UserProfile] = []
@@ -132,10 +128,6 @@ extension EntryPage: JSONBody {
         writeEntries(&json)
         json.endArray()
         json.member("head", head)
-        if let digestBefore {
-            json.key("digest_before")
-            json.hexDigits(digestBefore)
-        }
         if !people.isEmpty { json.members("people", people) }
     }
 
@@ -144,7 +136,6 @@ extension EntryPage: JSONBody {
             entries: try fields.list("entries") { entry throws(ErrorReport) in
                 try EntryFrame(from: entry)
             }, head: try fields.sequence("head"))
-        digestBefore = try fields.optionalHexNumber("digest_before")
         if fields.optional("people") != nil {
             people = try fields.list("people", UserProfile.init(from:))
         }

@@ -2,10 +2,6 @@ public import Base
 import ChatTypes
 
 /// The JSON of a chat's entry.
-///
-/// Each entry has a `digest`, a running hash of the chat's log that clients can verify. If a client
-/// cannot hash the entry's content itself, for example because the text was deleted, it gets the
-/// content's hash in `body_hash`.
 extension EntryFrame {
     func writeMembers(into json: inout JSONWriter) {
         json.member("chat", chat)
@@ -52,7 +48,7 @@ extension EntryFrame {
         json.member("banned", ifTrue: isBanned)
         json.member("chat_deleted", ifTrue: isChatDeleted)
         if let silencedUntil { json.member("silenced_until", silencedUntil) }
-        if let bodyHash, needsBodyHash {
+        if let bodyHash {
             json.key("body_hash")
             json.hexDigits(bodyHash)
         }
@@ -95,19 +91,6 @@ extension EntryFrame {
         guard let change = try fields.optionalFields("devices") else { return }
         devices = DeviceChange(
             added: try change.identifiers("added"), removed: try change.identifiers("removed"))
-    }
-
-    /// Whether the digest covers a field that clients may leave out of their calculation.
-    public var hasNewerFields: Bool {
-        !editedFields.isEmpty || moderator != nil || thread != nil || sealed != nil
-            || devices != nil
-            || settings.map { $0.expireSeconds != nil || $0.isSealed || $0.data != nil } == true
-    }
-
-    /// Whether a client may be unable to calculate the digest from the fields that it gets, and so
-    /// needs `bodyHash`.
-    private var needsBodyHash: Bool {
-        hasMore || isDeleted || edited != nil || data != nil || kind == .edit || hasNewerFields
     }
 
     /// Empty fields are usually omitted. This writes those that an edit clears, so that clients can

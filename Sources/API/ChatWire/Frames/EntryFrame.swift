@@ -24,7 +24,7 @@ public struct EntryFrame: Hashable, Sendable {
     /// kind `settings` that changes nothing, because a new case of `EntryKind` would break the
     /// `switch` statements of apps.
     public internal(set) var hasUnknownKind = false
-    /// The running hash of the chat's log up to this entry.
+    /// Tells this entry from one that takes its `seq` after a restore or a recovery.
     public var digest: UInt64 = 0
 
     public var clientID: ClientMessageID?
@@ -88,8 +88,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var isChatDeleted = false
     /// Until when the users in `users` may not write.
     public var silencedUntil: WallTime?
-    /// The hash of the entry's original content, from which clients can calculate `digest`. It is
-    /// sent only if they cannot calculate it from the other fields.
+    /// 0 in an edit of a message that the user may not read. The cluster sends no other value.
     public var bodyHash: UInt64?
 
     /// Entries with more bytes than this are pushed as previews.

@@ -13,7 +13,6 @@ public struct PlainEntry: Sendable {
     public var clientID: ClientMessageID
     /// At most `textBytesMaximum` bytes.
     public var text: Bytes
-    /// The running hash of the chat's log up to this entry.
     public var digest: UInt64
 
     /// Longer texts are too expensive to copy for each receiver.
@@ -47,11 +46,7 @@ public struct PlainEntry: Sendable {
 
     /// Writes the JSON object of this entry as a reply in the thread of the message `first`.
     /// Returns false and writes nothing if the text is long or needs escaping.
-    ///
-    /// - Parameter bodyHash: the hash of the entry's content, as in `EntryFrame.bodyHash`.
-    public func write(inThread first: SequenceNumber, bodyHash: UInt64, into json: inout JSONWriter)
-        -> Bool
-    {
+    public func write(inThread first: SequenceNumber, into json: inout JSONWriter) -> Bool {
         guard isWrittenAsItIs else { return false }
         json.raw { writer in
             writer.write(UInt8(ascii: "{"))
@@ -61,9 +56,7 @@ public struct PlainEntry: Sendable {
                 pen.digits(first.rawValue)
                 pen.write(#","thread":"#)
                 pen.digits(first.rawValue)
-                pen.write(#","body_hash":""#)
-                pen.hexDigits(bodyHash)
-                pen.write(#""}"#)
+                pen.write(UInt8(ascii: "}"))
             }
         }
         return true

@@ -15,16 +15,22 @@ extension ChatEntry {
         return nil
     }
 
-    /// A copy without content, for a reader who may not see the content. It keeps the content's
-    /// hash, from which the chat's digest can still be calculated. It is not marked `deleted`,
-    /// because clients would then delete the whole message. It is marked `edited`, because gateways
-    /// of format 2 send the hash only for such entries.
+    /// A copy without content, for a reader who may not see the content. It is not marked
+    /// `deleted`, because clients would then delete the whole message. Gateways of format 7 need
+    /// the content's hash to show it.
     public var withheld: ChatEntry {
         var rest = self
         rest.body = MessageBody(text: Bytes())
         rest.details.removeAll(where: \.followsEdits)
         rest.details += [.edited(replacingEdit ?? seq), .bodyHash(EntryDigest.bodyHash(of: self))]
         return rest
+    }
+
+    /// Whether this is an edit as `withheld` makes it. An edit that a later one has replaced by an
+    /// empty text looks the same, and has nothing to show either.
+    public var isWithheldEdit: Bool {
+        kind == .edit && replacingEdit != nil && body?.text.isEmpty == true && data == nil
+            && ciphertext == nil && editedFields.isEmpty
     }
 }
 

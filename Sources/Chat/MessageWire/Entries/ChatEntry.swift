@@ -32,7 +32,7 @@ public struct ChatEntry: Hashable, Sendable {
     public var role: ChatRole?
     /// The fields that few entries have, such as the target of an edit or a new title.
     public var details: [EntryDetail] = []
-    /// The running hash of the chat's log, see `EntryDigest`.
+    /// The digest that clients see, see `EntryDigest`.
     public var digest: UInt64
 
     @inline(__always)

@@ -6,7 +6,7 @@ public struct EncodedEntry: Hashable, Sendable {
     public let seq: SequenceNumber
     /// The number of messages in the chat up to and including this entry.
     public let ord: UInt64
-    /// The running hash of the chat's log, see `EntryDigest`.
+    /// The digest that clients see, see `EntryDigest`.
     public let digest: UInt64
     /// The bytes that `ChatEntry.encodeContent` writes. They are always valid.
     public private(set) var content: Bytes

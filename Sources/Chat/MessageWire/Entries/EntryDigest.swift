@@ -1,21 +1,44 @@
 public import Base
 internal import ChatTypes
 
-/// The running hash of a chat's log. Clients calculate the same, so `Manual/digests.md` specifies
-/// the bytes and has test vectors. An entry's `ord` is the number of messages up to and including
-/// it.
+/// The hashes of a chat's entries. Both kinds are stored, by replicas or by devices, so their bytes
+/// never change.
+///
+/// - The *chain* is a running hash of the chat's log, contents included. Replicas compare it.
+/// - The *header digest* covers no content. Clients get it since format 8, because the chain would
+///   confirm a guess at a deleted text.
+///
+/// An entry's `ord` is the number of messages up to and including it.
 public enum EntryDigest {
-    /// The size of the hashed header.
+    /// The size of what the chain hashes for each entry.
     static let headerBytes = 65
 
-    /// The digest at `entry`.
+    /// The header digest: a hash of the entry's position, time, sender, kind and client id. An
+    /// entry that takes the place of a lost one has another time, so clients notice a restore.
     ///
-    /// - Parameter previous: the digest at the entry before, or 0.
+    /// Each replica calculates it for each entry, so it hashes whole words, which takes a third of
+    /// the work for the chain's 65 bytes.
+    ///
+    /// - Parameter content: what `ChatEntry.encodeContent` writes.
+    public static func headerDigest(
+        of content: UnsafeRawBufferPointer, at seq: SequenceNumber
+    ) -> UInt64 {
+        let id = ChatEntry.hasClientID(content) ? ChatEntry.clientID(in: content) : nil
+        let time = UInt64(bitPattern: ChatEntry.time(in: content).milliseconds)
+        let kind = UInt64(content[ChatEntry.kindOffset])
+        var hash = XXH64.hash(id?.low ?? 0, seed: id?.high ?? 0)
+        hash = XXH64.hash(time, seed: hash ^ ChatEntry.sender(in: content).rawValue)
+        return XXH64.hash(seq.rawValue, seed: hash ^ kind)
+    }
+
+    /// The chain at `entry`.
+    ///
+    /// - Parameter previous: the chain at the entry before, or 0.
     public static func digest(of entry: ChatEntry, after previous: UInt64) -> UInt64 {
         digest(of: entry, at: entry.seq, ord: entry.ord, after: previous)
     }
 
-    /// The digest of an entry whose own `seq` and `ord` are not set yet.
+    /// The chain at an entry whose own `seq` and `ord` are not set yet.
     public static func digest(
         of entry: borrowing ChatEntry, at seq: SequenceNumber, ord: UInt64, after previous: UInt64
     ) -> UInt64 {
@@ -26,7 +49,7 @@ public enum EntryDigest {
         return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
-    /// The digest of an encoded entry, without decoding it. `content` may be any bytes; the result
+    /// The chain at an encoded entry, without decoding it. `content` may be any bytes; the result
     /// is nil unless they are a message with only a text.
     public static func digest(
         ofPlain content: UnsafeRawBufferPointer, at seq: SequenceNumber, ord: UInt64,
@@ -42,7 +65,7 @@ public enum EntryDigest {
         return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
-    /// The fields of an entry that go into the hashed header, besides its position.
+    /// The fields of an entry that go into the chain, besides its position.
     public struct Fields {
         public let time: WallTime
         public let from: UserID
@@ -88,29 +111,12 @@ public enum EntryDigest {
         }
     }
 
-    /// The hash of an entry's content. It is enough to calculate the digest without the content.
+    /// The hash of an entry's content. It is enough to calculate the chain without the content.
+    /// It must not leave the cluster: XXH64 can be inverted for a short text.
     public static func bodyHash(of entry: borrowing ChatEntry) -> UInt64 {
         let base: UInt64
         if let body = entry.body { base = hash(of: body) } else { base = hashOfUsers(in: entry) }
         return entry.details.isEmpty ? base : hash(of: entry.details, after: base)
-    }
-
-    /// The same hash for a reply in a thread that has only a text, without decoding its entry.
-    public static func bodyHash(of reply: PlainReply) -> UInt64 {
-        let first = reply.thread.rawValue
-        // This hashes what the general code would: `replyTo` and the two zero counts of mentions
-        // and attachments, and then the detail `thread`.
-        let body = withUnsafeBytes(of: (first.bigEndian, UInt64(0))) {
-            XXH64.hash($0, seed: XXH64.hash(reply.text))
-        }
-        let digitsCount = String(first).utf8.count
-        var writer = ByteWriter(reserving: 32)
-        writer.write(atMost: 32) { pen in
-            pen.write("thread")
-            pen.writeBigEndian(UInt32(digitsCount))
-            pen.digits(first)
-        }
-        return writer.withUnsafeBytes { XXH64.hash($0, seed: body) }
     }
 
     private static func hashOfUsers(in entry: borrowing ChatEntry) -> UInt64 {

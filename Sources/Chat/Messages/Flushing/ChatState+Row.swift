@@ -5,9 +5,10 @@ internal import MessageWire
 /// The encoding of a "row": a chat without its entries, packed into varints. Chats that no command
 /// has touched lately stay in memory in this form.
 ///
-///     chat (8 bytes), entries.end, changedAt, count of members, recent, members, kind, history,
-///     title, membersVersion, groupRules, changes, aheadMilliseconds, newestFormerID,
-///     formerMembers, pins, authors, storedRare, endedMemberships
+///     chat (8 bytes), entries.end, changedAt, count of members, recent, members,
+///     entries.boundary, kind, history, title, membersVersion, groupRules, changes,
+///     aheadMilliseconds, newestFormerID, formerMembers, pins, authors, storedRare,
+///     endedMemberships
 ///
 /// What a chat list needs comes first. `ChatState` explains the fields. Each member's id is stored
 /// as its distance from the previous member's.
@@ -90,6 +91,7 @@ extension ChatState {
     struct ReadableSpan {
         let first: SequenceNumber
         let end: ChatPosition
+        let boundary: DigestBoundary?
         let kind: ChatKind
     }
 
@@ -108,9 +110,11 @@ extension ChatState {
                 try MemberState.skipPacked(in: &reader)
             }
         }
-        let (kind, history): (ChatKind, HistoryAccess) = try reader.readFields()
+        let (boundary, kind): (DigestBoundary?, ChatKind) = try reader.read(added: .digestBoundary)
+        let history: HistoryAccess = try reader.read()
         return joined.map {
-            ReadableSpan(first: history.lowestReadable(joined: $0), end: end, kind: kind)
+            ReadableSpan(
+                first: history.lowestReadable(joined: $0), end: end, boundary: boundary, kind: kind)
         }
     }
 
@@ -127,7 +131,7 @@ extension ChatState {
             member.pack(at: end, into: &writer)
             previous = member.user.rawValue
         }
-        writer.write(kind)
+        writer.write(added: .digestBoundary, entries.boundary, before: kind)
         writer.write(history)
         writer.writeVarint(count: title.utf8.count)
         if !title.isEmpty { writer.writeRaw(Bytes(title)) }
@@ -161,12 +165,15 @@ extension ChatState {
             user += step
             members.append(try MemberState(UserID(user), packedIn: &reader, at: end))
         }
-        let (kind, history): (ChatKind, HistoryAccess) = (try reader.read(), try reader.read())
+        let (boundary, kind): (DigestBoundary?, ChatKind) = try reader.read(added: .digestBoundary)
+        try reader.expect(boundary?.lastChained ?? .zero <= end.head, "digests of \(chat)")
+        let history: HistoryAccess = try reader.read()
         guard let title = try reader.readRaw(try reader.readVarintCount()).text else {
             throw .invalid(what: "title of \(chat)", offset: reader.offset)
         }
         self.init(chat: chat, kind: kind, history: history, title: title)
-        (entries, changedAt, self.members) = (EntryLog(after: end), start.changedAt, members)
+        entries = EntryLog(after: end, boundary: boundary)
+        (changedAt, self.members) = (start.changedAt, members)
         recent = try start.recent(withMessages: true)
         membersDidChange()
         membersVersion = try reader.readVarint(upTo: 1 << 62)
@@ -204,7 +211,7 @@ extension ChatState {
         var end = entries.end
         if entries.count > 0 { end.flush = flush }
         if entries.hasIndex { end.amendments.flush = flush }
-        chat.entries = EntryLog(after: end)
+        chat.entries = EntryLog(after: end, boundary: entries.boundary)
         chat.index = MessageIndex()
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }
         chat.recent?.keepUnread(for: members)
@@ -232,7 +239,7 @@ extension ChatState {
     init(open reader: inout ByteReader) throws(DecodeFailure) {
         try self.init(row: &reader)
         let (end, pinned) = (entries.end, pins)
-        entries = EntryLog(after: try reader.read())
+        entries = EntryLog(after: try reader.read(), boundary: entries.boundary)
         while head < end.head { try appendStored(try ChatEntry(contentFrom: &reader), reader) }
         try entries.restoreTree(at: end.amendments, from: &reader)
         try reader.expect(entries.end == end, "digest of \(chat)")

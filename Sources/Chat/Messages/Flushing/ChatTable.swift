@@ -38,6 +38,8 @@ struct ChatTable: Sendable {
     /// Whether a chat gets a `RecentMessages` when a command opens it. Since format 4, unread
     /// counts are calculated from that list.
     var beginsRecentMessages = false
+    /// Whether a chat gets a `DigestBoundary` when a command opens it.
+    var beginsHeaderDigests = false
     var retentionSeconds = 0 {
         didSet { if retentionSeconds != oldValue { lists = KeptLists() } }
     }
@@ -75,6 +77,9 @@ struct ChatTable: Sendable {
         if beginsRecentMessages, open[partition].chats[slot].recent == nil {
             open[partition].chats[slot].beginRecentMessages()
         }
+        if beginsHeaderDigests, open[partition].chats[slot].entries.boundary == nil {
+            open[partition].chats[slot].entries.beginHeaderDigests()
+        }
         return slot
     }
 
@@ -96,6 +101,7 @@ struct ChatTable: Sendable {
         let slot = open[partition].slot(of: chat)
         var state = slot.map { open[partition].chats[$0] } ?? reopened(chat, in: partition)
         if beginsRecentMessages, state?.recent == nil { state?.beginRecentMessages() }
+        if beginsHeaderDigests { state?.entries.beginHeaderDigests() }
         return state
     }
 
@@ -258,7 +264,8 @@ struct ChatTable: Sendable {
             return nil
         }
         let flushed = ChatHistory(
-            chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users,
+            chat: chat, newest: EntryLog(after: span.end, boundary: span.boundary), older: [],
+            erased: erasures.users,
             expiry: expiry)
         return ReadableChat(history: flushed, first: span.first, kind: span.kind)
     }

@@ -8,7 +8,7 @@ internal import MessageWire
 struct ChunkScanner {
     private let chunk: EntryChunk
     private var reader: ByteReader
-    /// The number of messages before the chunk (its `ord`), and the chat's running hash there.
+    /// The number of messages before the chunk (its `ord`), and the seed of its first digest.
     let ordBefore: UInt64
     let digestBefore: UInt64
 

@@ -11,8 +11,9 @@ internal import MessageWire
 ///     other    length and bytes of what follows the sender in memory
 ///     expired  the id as above, the hash of the content (8 bytes)
 ///
-/// The digest is the chat's running hash. The id is the message's client id. "In memory" means the
-/// entry's bytes as `ChatEntry.encodeContent` writes them.
+/// The digest is the chain, or 0 if the chunk begins after the chat's `DigestBoundary`. The id is
+/// the message's client id. "In memory" means the entry's bytes as `ChatEntry.encodeContent` writes
+/// them.
 extension EntryChunk {
     enum Form: UInt8, ByteCodable {
         /// A message with only a text, a message with further fields, and any other entry.
@@ -33,7 +34,7 @@ extension EntryChunk {
         let before = SequenceNumber(first.rawValue - 1)
         var writer = ByteWriter(reserving: min(log.bytesCount, Self.bytesMaximum + 256))
         writer.writeVarint(before.rawValue - log.ord(at: before))
-        writer.write(log.digest(at: before))
+        writer.write(log.seed(after: before))
         var (seq, time) = (before, Int64(0))
         while seq < log.head, writer.count < Self.bytesMaximum {
             seq = seq.next
@@ -93,16 +94,24 @@ extension EntryChunk {
         writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
     }
 
-    /// The entry at `position.head`. The position supplies its count of messages and its digest, so
+    /// The entry at `position.head`. The position supplies its count of messages and the chain, so
     /// the entries before it are neither decoded nor hashed.
     ///
     /// - Precondition: the chunk contains `position.head`.
-    func entry(at position: ChatPosition) throws(DecodeFailure) -> ChatEntry {
+    func entry(
+        at position: ChatPosition, boundary: DigestBoundary?
+    ) throws(DecodeFailure) -> EncodedEntry {
         var scanner = try ChunkScanner(self)
         while scanner.seq < position.head, try scanner.advance() {}
         var entry = try scanner.entry()
         (entry.ord, entry.digest) = (position.ord, position.digest)
-        return entry
+        let encoded = EncodedEntry(entry)
+        if boundary.showsChain(at: entry.seq) { return encoded }
+        let digest = encoded.content.withUnsafeBytes {
+            EntryDigest.headerDigest(of: $0, at: entry.seq)
+        }
+        return EncodedEntry(
+            seq: entry.seq, ord: entry.ord, digest: digest, content: encoded.content)
     }
 
     /// - Precondition: the chunk contains `seq`.

@@ -61,7 +61,8 @@ struct PackedPartition: Sendable {
         if let state = unpacked[chat] {
             return state.memberIndex(of: user).map {
                 ChatState.ReadableSpan(
-                    first: state.lowestReadable(by: $0), end: state.entries.end, kind: state.kind)
+                    first: state.lowestReadable(by: $0), end: state.entries.end,
+                    boundary: state.entries.boundary, kind: state.kind)
             }
         }
         return read(chat) { (row) throws(DecodeFailure) in

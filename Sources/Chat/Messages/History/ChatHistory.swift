@@ -95,9 +95,9 @@ struct EntryCursor {
             // Skip unpacking the whole chunk for the last entry, which is all that a chat list
             // needs.
             if seq == history.head, unpacked.isEmpty {
-                return EncodedEntry(try chunk.entry(at: history.end))
+                return try chunk.entry(at: history.end, boundary: history.newest.boundary)
             }
-            unpacked = try UnpackedChunk(chunk)
+            unpacked = try UnpackedChunk(chunk, boundary: history.newest.boundary)
         } catch {
             throw place(of: seq)
         }

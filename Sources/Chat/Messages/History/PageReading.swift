@@ -138,8 +138,8 @@ struct PageReading: EntryReading {
     }
 }
 
-/// Finds the first entry that a member may read, and the chat's digest before it. With that running
-/// hash, a client can check the entries that it gets.
+/// Finds the first entry that a member may read, and the digest of the entry before it. Only
+/// gateways of format 7 ask for that.
 struct StartReading: EntryReading {
     let history: ChatHistory
     let first: SequenceNumber

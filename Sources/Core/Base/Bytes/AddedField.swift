@@ -16,6 +16,8 @@
 public enum AddedField: UInt16, CaseIterable, Sendable {
     /// For tests. No stored value has it.
     case example = 0
+    /// In a chat's row: the last entry whose digest covers its content.
+    case digestBoundary = 1
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

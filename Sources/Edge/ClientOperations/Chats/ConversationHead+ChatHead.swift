@@ -15,12 +15,12 @@ extension ConversationHead {
             head: head.head, ord: head.ord, read: head.read)
         unread = head.unread
         membersVersion = head.membersVersion
-        self.last = last.map { EntryFrame(listing: $0, chat: head.chat) }
+        self.last = last.map { EntryFrame($0, chat: head.chat) }
         guard let details = head.details else { return }
         mentions = UInt64(details.mentions)
         users = details.others
         pins = details.pins
-        lastMessage = details.lastMessage.map { EntryFrame(listing: $0, chat: head.chat) }
+        lastMessage = details.lastMessage.map { EntryFrame($0, chat: head.chat) }
         groupSettings = details.settings
         if let news = details.news { show(news) }
         guard head.kind == .group else { return }
@@ -33,7 +33,7 @@ extension ConversationHead {
         (active, recount, hasMoreUnread) = (news.active, news.recount, news.hasMore)
         (repliesUnread, repliesMentions) = (UInt64(news.replies), UInt64(news.repliesMentions))
         guard !news.showsNewest else { return }
-        preview = news.preview.map { .message(EntryFrame(listing: $0, chat: chat)) } ?? .nothing
+        preview = news.preview.map { .message(EntryFrame($0, chat: chat)) } ?? .nothing
     }
 
     /// Adds the user's own settings. It takes out the messages that the user has hidden from their

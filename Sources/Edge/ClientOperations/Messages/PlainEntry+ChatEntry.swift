@@ -31,9 +31,8 @@ extension EncodedEntry {
             let plain = PlainEntry(
                 chat: chat, seq: seq, ord: ord, time: time, from: from,
                 message: (reply.id, reply.text, digest))
-            let hash = EntryDigest.bodyHash(of: reply)
             // This writes nothing and returns false if the text is long or needs escaping.
-            if plain.write(inThread: reply.thread, bodyHash: hash, into: &json) { return }
+            if plain.write(inThread: reply.thread, into: &json) { return }
         }
         json.value(EntryFrame(decoded, chat: chat))
     }

@@ -149,10 +149,6 @@ struct ReadPage: Operation {
     /// A page with unread replies, kept while the account is asked for the hidden messages. Those
     /// must not count as unread, so the page is read again if there are any.
     private var uncorrected: MessageAnswer?
-    /// A page that begins with the user's own join, while the message group is asked whether the
-    /// user's history starts there. If it does, the answer gets the digest (hash) of the earlier
-    /// entries, which the user cannot read.
-    private var page: (entries: [EncodedEntry], head: SequenceNumber)?
     /// Whether the page comes with the profiles of its users. A caller who finds only the present
     /// members of their chats could not learn a former member's name otherwise.
     private let namesUsers: Bool
@@ -197,12 +193,6 @@ struct ReadPage: Operation {
             named.page.people = answer.people
             return end(with: named.page, named.entries)
         }
-        if let (entries, head) = page {
-            guard case .page(.start(let seq, let digest)) = answer, seq == entries.first?.seq else {
-                return show(entries, head: head)
-            }
-            return show(entries, head: head, digestBefore: digest)
-        }
         var answer = answer
         if let found = uncorrected.take() {
             if case .found(.chatList(let account)) = answer,
@@ -217,11 +207,7 @@ struct ReadPage: Operation {
             (hasAskedForHidden, uncorrected) = (true, .page(entries: entries, head: head))
             return .ask(.lookUp(.chatList(of: user)))
         }
-        guard let first = entries.first, first.kind == .join, first.seq.rawValue > 1,
-            first.decoded.users.contains(user)
-        else { return show(entries, head: head) }
-        page = (entries, head)
-        return reader.ask(.start(chat: chat, user: user), about: chat)
+        return show(entries, head: head)
     }
 
     /// Changes the query so that the unread counts of threads leave out the `hidden` messages.
@@ -237,11 +223,8 @@ struct ReadPage: Operation {
         return true
     }
 
-    private mutating func show(
-        _ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil
-    ) -> Step {
-        var page = EntryPage(entries: [], head: head)
-        page.digestBefore = digestBefore
+    private mutating func show(_ entries: [EncodedEntry], head: SequenceNumber) -> Step {
+        let page = EntryPage(entries: [], head: head)
         guard namesUsers, !entries.isEmpty else { return end(with: page, entries) }
         unnamed = (page, entries)
         return .ask(.lookUp(.people(Self.users(in: entries), for: user)))

@@ -100,7 +100,7 @@ struct SearchMessages: Operation {
         let hits = found.hits.prefix(Int(search.limit))
         let reached = hits.count < found.hits.count ? hits.last?.place : found.reached
         let page = SearchAnswer(
-            entries: hits.map { EntryFrame(listing: $0.entry, chat: $0.chat) },
+            entries: hits.map { EntryFrame($0.entry, chat: $0.chat) },
             cursor: reached?.cursor)
         guard !hits.isEmpty else { return .end(.body(status: 200, page.encoded())) }
         self.page = page

@@ -100,6 +100,6 @@ extension ThreadRow {
         self.init(
             chat: place.chat, thread: place.seq, replies: found.replies, state: found.state,
             active: place.time)
-        first = found.first.map { EntryFrame(listing: $0, chat: place.chat) }
+        first = found.first.map { EntryFrame($0, chat: place.chat) }
     }
 }

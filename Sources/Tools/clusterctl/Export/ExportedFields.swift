@@ -47,7 +47,7 @@ struct ExportedFields {
     /// Without `reactions` and `replies`, which others add, also after the user has left. The
     /// user's own reactions and replies are entries themselves.
     static let entry = ExportedFields(names: [
-        "chat", "seq", "ord", "time", "from", "kind", "digest", "body_hash", "client_id", "text",
+        "chat", "seq", "ord", "time", "from", "kind", "digest", "client_id", "text",
         "type", "data", "reply_to", "mentions", "mention_all", "attachments", "deleted", "expired",
         "expires", "thread", "sealed", "epoch", "proposal", "devices", "changed", "more", "edited",
         "target", "emoji", "on", "by", "users", "role", "title", "settings", "banned",

@@ -164,21 +164,18 @@ struct ServerFrameTests {
         }
     }
 
-    @Test("a deleted message shows its hash and no text")
+    @Test("a deleted message shows no text")
     func withholdsDeletedText() throws {
         var entry = Sample.entry()
-        entry.bodyHash = 0xCD
-        #expect(entry.encodedTail().text?.contains("body_hash") == false)
         entry.isDeleted = true
         let text = try #require(entry.encodedTail().text)
-        #expect(text.contains(#""deleted":true,"body_hash":"00000000000000cd"}"#))
+        #expect(text.contains(#""deleted":true}"#))
         #expect(!text.contains("hello"))
     }
 
     @Test("an entry over 16 KiB is pushed as its first 1,024 scalars")
     func pushesPreviews() throws {
         var entry = Sample.entry()
-        entry.bodyHash = 1
         let rest = entry.encodedTail().count + 1 - "hello".utf8.count
         entry.text = Bytes(String(repeating: "x", count: EntryFrame.wholeBytesMaximum - rest))
         #expect(entry.encodedTailForPush() == entry.encodedTail())
@@ -191,7 +188,6 @@ struct ServerFrameTests {
             return
         }
         #expect(shown.hasMore)
-        #expect(shown.bodyHash == 1)
         #expect(shown.text?.text == String(repeating: "é", count: 1_024))
     }
 

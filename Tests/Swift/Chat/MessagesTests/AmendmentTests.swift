@@ -213,7 +213,7 @@ struct AmendmentTests {
         #expect(try group.amend(2, .delete, by: 2) == .refused(.unreadable))
     }
 
-    @Test func `the digest of a reaction is the documented one`() {
+    @Test func `the chain covers a reaction's emoji and target`() {
         var entry = ChatEntry(
             seq: SequenceNumber(6), ord: 2, time: WallTime(milliseconds: 5), from: UserID(1),
             kind: .react, digest: 0)

@@ -3,7 +3,7 @@ import ChatTypes
 import MessageWire
 import Testing
 
-/// The test vectors of `Manual/digests.md`. An independent program calculated them.
+/// Replicas and devices store these values. An independent program calculated them.
 @Suite("The chain of digests")
 struct EntryDigestTests {
     static let time: Int64 = 1_700_000_000_000
@@ -25,7 +25,7 @@ struct EntryDigestTests {
             kind: kind, users: users.map { UserID($0) }, role: role, digest: 0)
     }
 
-    @Test("follows the vectors of the page")
+    @Test("follows the test vectors")
     func vectors() throws {
         let reply = MessageBody(
             text: "yes", replyTo: SequenceNumber(2), mentions: [UserID(1)], attachments: ["a/17"])
@@ -65,7 +65,7 @@ struct EntryDigestTests {
         }
     }
 
-    @Test("is what a machine's entries carry")
+    @Test("is what entries from before format 8 show")
     func machine() throws {
         var group = TestGroup()
         _ = try group.create(users: [1, 2])

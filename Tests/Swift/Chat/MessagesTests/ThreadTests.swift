@@ -42,7 +42,6 @@ struct ThreadTests {
             #expect((plain != nil) == (entry.shownThread != nil && entry.details.count == 2))
             guard let plain else { continue }
             #expect(plain.text == entry.body?.text && plain.thread == entry.shownThread)
-            #expect(EntryDigest.bodyHash(of: plain) == EntryDigest.bodyHash(of: entry))
         }
         let byThread = Dictionary(grouping: log.filter { $0.body != nil }, by: \.shownThread)
         for first in main {

@@ -73,7 +73,7 @@ import Testing
         #expect(rig.gateway.counters.delivered == 5)
     }
 
-    @Test func `a large entry is pushed as a preview with the hash of its content`() throws {
+    @Test func `a large entry is pushed as a preview without a hash of its content`() throws {
         var rig = Rig()
         let client = try rig.session(ada)
         _ = try rig.messages(on: client)
@@ -86,7 +86,7 @@ import Testing
         }
         #expect(preview.hasMore)
         #expect(preview.text == Bytes(String(repeating: "é", count: 1_024)))
-        #expect(preview.bodyHash != nil)
+        #expect(preview.bodyHash == nil)
         #expect(!whole.hasMore)
         #expect(whole.text?.count == 10_000)
     }

@@ -138,7 +138,7 @@ struct PresentStateTests {
         }
     }
 
-    @Test mutating func `an edit has its hash and the fields that it empties`() throws {
+    @Test mutating func `an edit has the fields that it empties, and no hash`() throws {
         let client = try rig.session(ada)
         var edit = amendment(3, of: 1, text: "")
         edit.details += [.replaces([.mentions]), .edited(SequenceNumber(5)), .bodyHash(9)]
@@ -146,7 +146,7 @@ struct PresentStateTests {
         guard case .entry(_, let frame)? = try rig.frames(on: client).last else {
             throw RigFailure.noUpgrade
         }
-        #expect(frame.text == "" && frame.bodyHash == 9 && frame.edited == nil)
+        #expect(frame.text == "" && frame.bodyHash == nil && frame.edited == nil)
         #expect(frame.editedFields == [.mentions])
     }
 
@@ -220,7 +220,7 @@ struct PresentStateTests {
         rig.answer(row(unread: 0))
         let shown = try ConversationHead(decoding: try body(on: client))
         #expect(shown.unread == 0 && shown.lastMessage == nil)
-        #expect(shown.last?.text == "" && shown.last?.bodyHash != nil)
+        #expect(shown.last?.text == "" && shown.last?.bodyHash == 0)
     }
 
     @Test(arguments: [false, true])

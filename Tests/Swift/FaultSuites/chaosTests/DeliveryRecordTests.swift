@@ -32,6 +32,9 @@ import Testing
 
     @Test func `Different entries at one position are a difference`() {
         #expect(kinds([(entry(1), 0), (entry(1, digest: 3), 1)]) == [.difference])
+        var other = entry(1)
+        other.text = "other"
+        #expect(kinds([(entry(1), 0), (other, 1)]) == [.difference])
     }
 
     @Test func `An entry that was delivered and is not read back is lost`() {

@@ -25,7 +25,7 @@ struct History {
         }
         let head = SequenceNumber(UInt64(entries.count))
         let reading = ChatReading(
-            chat: Self.chat, node: NodeID(1), entries: Self.chained(entries), head: head)
+            chat: Self.chat, node: NodeID(1), entries: Self.withDigests(entries), head: head)
         readings = [reading]
         for node in [2, 3] as [UInt16] {
             readings.append(
@@ -51,22 +51,20 @@ struct History {
         return (message, entry)
     }
 
-    static func chained(_ entries: [EntryFrame]) -> [EntryFrame] {
-        var previous: UInt64 = 0
-        return entries.map { entry in
+    static func withDigests(_ entries: [EntryFrame]) -> [EntryFrame] {
+        entries.map { entry in
             var entry = entry
-            entry.digest = DigestChain.digest(of: entry, after: previous) ?? 0
-            previous = entry.digest
+            entry.digest = XXH64.hash(entry.seq.rawValue)
             return entry
         }
     }
 
     /// Changes the entries on all nodes alike, as a fault in the state machine would, and
-    /// recomputes the hash chain.
+    /// recomputes their digests.
     mutating func changeEverywhere(_ change: (inout [EntryFrame]) -> Void) {
         for index in readings.indices {
             change(&readings[index].entries)
-            readings[index].entries = Self.chained(readings[index].entries)
+            readings[index].entries = Self.withDigests(readings[index].entries)
             readings[index].head = readings[index].entries.last?.seq ?? .zero
         }
     }
@@ -155,9 +153,9 @@ struct Damage: CustomTestStringConvertible, Sendable {
             history.readings[2].entries.removeLast()
             history.readings[2].head = history.readings[2].entries.last?.seq ?? .zero
         },
-        Damage("all nodes have the same wrong digest", .difference) { history in
+        Damage("two entries have the same digest on all nodes", .difference) { history in
             for index in history.readings.indices {
-                history.readings[index].entries[3].digest ^= 1
+                history.readings[index].entries[3].digest = XXH64.hash(UInt64(1))
             }
         },
         Damage("a message was never sent", .invented) { history in history.messages.remove(at: 1)

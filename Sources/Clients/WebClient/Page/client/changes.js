@@ -5,7 +5,7 @@ const REACTION_USERS_MAXIMUM = 10;
 export const REPLY_USERS_MAXIMUM = 10;
 /** A message keeps them when it is deleted or expires. */
 const LASTING_FIELDS = [
-  "chat", "seq", "ord", "time", "from", "kind", "client_id", "target", "digest", "body_hash",
+  "chat", "seq", "ord", "time", "from", "kind", "client_id", "target", "digest",
   "thread", "replies", "expired", "asOf",
 ];
 const EDITED_FIELDS = ["mentions", "mention_all", "attachments"];

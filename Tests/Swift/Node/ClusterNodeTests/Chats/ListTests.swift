@@ -87,15 +87,15 @@ struct ListTests {
                 == (node == 0 ? [cleo.user] : nil))
     }
 
-    @Test mutating func `a new member gets the digest before the first readable entry`() throws {
+    @Test mutating func `a new member gets no digest of an earlier entry`() throws {
         try cluster.perform(
             "POST /v1/chats", #"{"kind":"group","members":["2"],"history":"joined"}"#, by: anna)
         let first = try cluster.perform("GET /v1/chats/1/messages", by: anna)
         try cluster.perform("PUT /v1/chats/1/members/3", "{}", by: anna)
-        let digest = try #require(first["entries"]?.array?.last?["digest"])
-        #expect(
-            try cluster.perform("GET /v1/chats/1/messages", by: cleo)["digest_before"] == digest)
-        #expect(first["digest_before"] == nil)
+        let digest = try #require(first["entries"]?.array?.last?["digest"]?.string)
+        let page = try cluster.perform("GET /v1/chats/1/messages", by: cleo)
+        #expect(page["entries"]?.array?.count == 1)
+        #expect(page.encoded().text?.contains(digest) == false)
     }
 
     @Test mutating func `a call with the same key creates one group`() throws {

@@ -1,4 +1,7 @@
 import Base
+import ChatTypes
+import MessageWire
+import Messages
 import Testing
 
 @Suite("Bytes of added fields")
@@ -18,6 +21,41 @@ struct AddedFieldTests {
         }
     }
 
+    /// The snapshot of a message group whose only chat has one entry from before format 8.
+    private struct UpgradedChat: ByteCodable, Equatable {
+        let snapshot: Bytes
+
+        init() {
+            var (machine, effects) = (MessageMachine(group: ReplicaGroupID(1)), [AppliedChange]())
+            let (chat, user) = (ChatID(7), UserID(1))
+            let creation = MembershipChange.Action.create(
+                kind: .group, history: .all, title: "",
+                members: [ChatMember(user: user, role: .owner)])
+            let steps: [(ClusterFormat, MessageCommand)] = [
+                (
+                    .seventh,
+                    .change(MembershipChange(chat: chat, version: 1, actor: user, action: creation))
+                ),
+                (.eighth, .mark([Mark(chat: chat, user: user, read: SequenceNumber(1))])),
+            ]
+            for (index, (format, command)) in zip(UInt64(1)..., steps) {
+                let position = AppliedPosition(
+                    index: LogIndex(index), time: WallTime(milliseconds: 5),
+                    rules: MachineRules(version: MachineRules.newestVersion(in: format)))
+                _ = machine.apply(command.encoded(), at: position, into: &effects)
+            }
+            snapshot = machine.snapshot.encode()
+        }
+
+        func encode(into writer: inout ByteWriter) { writer.writeCounted(snapshot) }
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            let bytes: Bytes = try reader.readCounted()
+            snapshot = try MessageMachine(group: ReplicaGroupID(1), restoring: bytes).snapshot
+                .encode()
+        }
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -25,6 +63,7 @@ struct AddedFieldTests {
     ) -> (value: any ByteCodable & Equatable, format: ClusterFormat) {
         switch field {
         case .example: (Example(), .eighth)
+        case .digestBoundary: (UpgradedChat(), .eighth)
         }
     }
 
