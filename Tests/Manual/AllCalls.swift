@@ -24,11 +24,11 @@ saving.saveLogin = { login in saved.withLock { $0 = login } }
 let anna = try await RookeryClient.register("anna", password: "correct horse", options)
 let ben = try await RookeryClient.register("ben", password: "correct horse", saving)
 expect(try await anna.findUser("ben")?.user, ben.user)
-expect(try await anna.profile(of: ben.user).name, "ben")
 
 // More messages at once than the node's rate allows, and more than a page holds.
 let group = try await anna.createGroup("Walk", members: [])
 try await anna.add(ben.user, to: group)
+expect(try await anna.profile(of: ben.user).name, "ben")
 let live = await ben.messages(in: group)
 let texts = (1...210).map { "\($0)" }
 try await withThrowingDiscardingTaskGroup { tasks in

@@ -10,6 +10,7 @@ extension RookeryClient {
         try await perform(.findUser(name: Bytes(name))).value(UsersAnswer.self).users.first
     }
 
+    /// Throws `not_found` for a stranger, and so for a former member: see `profiles(in:around:)`.
     public func profile(of user: UserID) async throws(ChatClientFailure) -> UserProfile {
         try await perform(.user(user)).value(UserProfile.self)
     }
@@ -20,6 +21,14 @@ extension RookeryClient {
         guard !users.isEmpty else { return [] }
         let ids = users.map(\.digits).joined(separator: ",")
         return try await perform("GET", "/v1/users?ids=\(ids)").value(UsersAnswer.self).users
+    }
+
+    /// The short profiles of the users in the entries around `seq`, also of former members.
+    public func profiles(
+        in chat: ChatID, around seq: SequenceNumber
+    ) async throws(ChatClientFailure) -> [UserProfile] {
+        let path: String = "/v1/chats/\(chat.digits)/messages?at=\(seq.rawValue)&people=true"
+        return try await perform("GET", path).value(EntryPage.self).people
     }
 
     /// All chats of the user, the most recent first.

@@ -30,6 +30,11 @@ extension RookeryClient {
         try await perform(.unblock(user))
     }
 
+    /// Short profiles of those who were friends, or had an open request, when they were blocked.
+    public func blockedProfiles() async throws(ChatClientFailure) -> [UserProfile] {
+        try await perform("GET", "/v1/blocks").value(BlocksAnswer.self).people
+    }
+
     public func blockedUsers() async throws(ChatClientFailure) -> [UserID] {
         try await perform("GET", "/v1/blocks").value(BlocksAnswer.self).blocks
     }

@@ -38,7 +38,7 @@ extension Schema {
         [
             "op": word("get"), "id": frameID, "chat": id, "after?": number, "before?": number,
             "at?": number, "limit?": limit, "only?": word("messages"), "thread?": thread,
-            "threads?": threads,
+            "threads?": threads, "people?": flag,
         ])
 
     private static let syncFrame: Schema = object(

@@ -42,6 +42,8 @@ public struct FriendsAnswer: Hashable, Sendable {
 /// The answer to `GET /v1/blocks`.
 public struct BlocksAnswer: Hashable, Sendable {
     public var blocks: [UserID]
+    /// The profiles of those who were friends, or had an open request, when they were blocked.
+    public var people: [UserProfile] = []
 
     public init(blocks: [UserID]) { self.blocks = blocks }
 }
@@ -89,9 +91,13 @@ extension FriendsAnswer.Friend: JSONBody {
 extension BlocksAnswer: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.members("blocks", ifAny: blocks)
+        if !people.isEmpty { json.members("people", people) }
     }
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(blocks: try fields.identifiers("blocks"))
+        if fields.optional("people") != nil {
+            people = try fields.list("people", UserProfile.init(from:))
+        }
     }
 }

@@ -155,6 +155,7 @@ extension GetFrame {
             id: try fields.require("id", id), chat: try fields.identifier("chat"),
             position: position, limit: try Page.clamped(try fields.optionalNumber("limit")))
         isOnlyMessages = try Page.isOnlyMessages(try fields.optionalBytes("only"))
+        wantsPeople = try fields.optionalFlag("people") ?? false
         threads = try ThreadFilter(fields)
     }
 
@@ -169,6 +170,7 @@ extension GetFrame {
         case .around(let sequence): json.member("at", sequence)
         }
         if isOnlyMessages { json.member("only", "messages") }
+        if wantsPeople { json.member("people", true) }
         threads.writeMembers(into: &json)
         json.member("limit", Int64(limit))
     }

@@ -80,6 +80,8 @@ public struct GetFrame: Hashable, Sendable {
     public var limit: Int
     /// Whether the page has only messages, and no edits, reactions, changes of members and so on.
     public var isOnlyMessages = false
+    /// Whether the page comes with the profiles of the users in its entries.
+    public var wantsPeople: Bool = false
     public var threads = ThreadFilter.everything
 
     public init(

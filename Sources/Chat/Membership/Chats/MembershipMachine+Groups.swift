@@ -136,7 +136,9 @@ extension MembershipMachine {
             guard chats[index].extras.bans.count < GroupExtras.bansMaximum else {
                 return .refused(.limitReached)
             }
-            chats[index].extras.bans[user] = applied.time
+            let isStranger: Bool =
+                format.has(.privateProfiles) && chats[index].memberIndex(of: user) == nil
+            chats[index].extras.ban(user, asStranger: isStranger, at: applied.time)
         }
         chats[index].endInvites(of: user)
         if let member = chats[index].memberIndex(of: user) {

@@ -9,6 +9,13 @@ public struct FriendList: Sendable {
     var relations: SortedMap<UserID, FriendRelation> = SortedMap()
     /// Ascending.
     private(set) var blocked: [UserID] = []
+    /// Those of `blocked` who were neither friends nor had an open request when they were blocked.
+    private var blockedStrangers: [UserID] = []
+
+    /// A user can block any id, so the list of blocks names only these.
+    var blockedAcquaintances: [UserID] { Set(blocked).subtracting(blockedStrangers).sorted() }
+
+    public init() {}
 
     var incomingCount: Int { relations.values.count { $0 == .incoming } }
 
@@ -33,8 +40,15 @@ public struct FriendList: Sendable {
         return place < blocked.count && blocked[place] == user
     }
 
-    mutating func block(_ user: UserID) { blocked.insert(user, at: lowerBound(of: user)) }
-    mutating func unblock(_ user: UserID) { blocked.remove(at: lowerBound(of: user)) }
+    public mutating func block(_ user: UserID, asStranger isStranger: Bool) {
+        blocked.insert(user, at: lowerBound(of: user))
+        if isStranger { blockedStrangers.append(user) }
+    }
+
+    mutating func unblock(_ user: UserID) {
+        blocked.remove(at: lowerBound(of: user))
+        blockedStrangers.removeAll { $0 == user }
+    }
 
     private func lowerBound(of user: UserID) -> Int {
         blocked.indices.lowerBound { blocked[$0] < user }
@@ -45,14 +59,17 @@ extension FriendList: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.writeList(relations.keys) { $0.write($1) }
         for relation in relations.values { writer.write(relation) }
-        writer.write(list: blocked)
+        let strangers: [UserID]? = blockedStrangers.isEmpty ? nil : blockedStrangers
+        writer.write(added: .blockedStrangers, strangers, before: blocked)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         let users: [UserID] = try reader.readList()
         try reader.expect(users.isAscending, "order of friends")
         for user in users { relations[user] = try reader.read() }
-        blocked = try reader.readList()
+        let strangers: [UserID]?
+        (strangers, blocked) = try reader.read(added: .blockedStrangers)
+        blockedStrangers = strangers ?? []
         try reader.expect(blocked.isAscending, "order of blocked users")
         try reader.expect(
             users.count <= Self.relationsMaximum

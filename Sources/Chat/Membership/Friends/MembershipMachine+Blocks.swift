@@ -25,16 +25,24 @@ extension MembershipMachine {
             guard users[index].friends.blocked.count < MembershipBounds.blockedMaximum else {
                 return .refused(.limitReached)
             }
+            let isUnknown: Bool = format.has(.privateProfiles) && isStranger(other, to: index)
             send(.endRelation(of: user, with: other, .removed), into: &effects)
             // Remove the friendship from the blocker's account now, so that the devices hear of
             // that before the block. An unblocking is also sent as `removed`, so after the block
             // they would take this update for one.
             store(nil, of: user, with: other, as: .removed, into: &effects)
-            users[index].friends.block(other)
+            users[index].friends.block(other, asStranger: isUnknown)
             tell(index, .friend(other, .blocked), into: &effects)
             recount(.sender(other), for: index, into: &effects)
         }
         return passOnRight(of: other, inChatWith: index, isNew: isNew, into: &effects)
+    }
+
+    /// Whether the account at `index` has no friendship or request that shows `other` to its user.
+    /// A block ends those, or goes with a decline.
+    private func isStranger(_ other: UserID, to index: Int) -> Bool {
+        users[index].friends.relations[other] == nil
+            && !users[index].settings.values.contains { $0.request?.from == other }
     }
 
     mutating func unblock(

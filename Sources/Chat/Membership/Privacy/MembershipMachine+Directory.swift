@@ -123,10 +123,15 @@ extension MembershipMachine {
 
     /// The profile that the directory shows to the viewer; nil if it hides the account.
     private func listed(_ index: Int, for viewer: Viewer) -> Profile? {
-        guard !users[index].isDeleted, !users[index].isDisabled,
-            users[index].privacy.choices.isInDirectory,
-            !users[index].friends.hasBlocked(viewer.user), finds(user(at: index), viewer)
-        else { return nil }
+        guard isInDirectory(index, for: viewer.user), finds(user(at: index), viewer) else {
+            return nil
+        }
         return profile(of: user(at: index)).flatMap { shown($0, to: viewer) }
+    }
+
+    func isInDirectory(_ index: Int, for viewer: UserID) -> Bool {
+        !users[index].isDeleted && !users[index].isDisabled
+            && users[index].privacy.choices.isInDirectory
+            && !users[index].friends.hasBlocked(viewer)
     }
 }

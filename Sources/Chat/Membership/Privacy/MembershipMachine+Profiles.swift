@@ -4,6 +4,24 @@ internal import MembershipWire
 
 // Which profiles a user may see.
 extension MembershipMachine {
+    func answer(_ query: ProfileQuery, for viewer: Viewer) -> MembershipAnswer {
+        switch query {
+        case .account, .user, .profiles, .people: shown(answer(query.plain), to: viewer)
+        case .banned(let chat):
+            people(living(chat).map { chats[$0].extras.bannedMembers } ?? [], for: viewer)
+        case .blocked(let user):
+            people(
+                index(of: user).map { users[$0].friends.blockedAcquaintances } ?? [], for: viewer)
+        }
+    }
+
+    /// If other groups store some of the accounts, the answer is the query to ask instead.
+    private func people(_ wanted: [UserID], for viewer: Viewer) -> MembershipAnswer {
+        let some: [UserID] = Array(wanted.prefix(MembershipBounds.peopleMaximum))
+        let query: MembershipQuery = .people(some, for: viewer.user)
+        return some.allSatisfy(holds) ? answer(query) : .partition(.instead(query))
+    }
+
     func shown(_ answer: MembershipAnswer, to viewer: Viewer) -> MembershipAnswer {
         if case .profiles(let profiles) = answer {
             return .profiles(profiles.compactMap { shown($0, to: viewer) })
@@ -30,16 +48,35 @@ extension MembershipMachine {
     }
 
     /// Whether the viewer may find the user. A viewer with `needsSharedChat` finds only users who
-    /// have one of the viewer's chats in their chat list.
+    /// have one of the viewer's chats in their chat list. A viewer with a `scope` finds those in it.
     func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
-        guard viewer.needsSharedChat, user != viewer.user else { return true }
-        guard let one = index(of: user) else { return false }
-        guard let other = index(of: viewer.user) else {
-            // The viewer's account is in another group, so the query has brought its chats along.
-            return viewer.chats?.contains(where: users[one].isListed) ?? false
+        guard viewer.needsSharedChat || viewer.scope != nil, user != viewer.user else {
+            return true
         }
-        let (fewer, more) =
+        guard let index: Int = index(of: user) else { return false }
+        guard let scope: Viewer.Scope = viewer.scope else {
+            return sharesChat(index, with: viewer, besides: nil)
+        }
+        // A deleted account shows nothing but its id.
+        if users[index].isDeleted || users[index].friends.relations[viewer.user] != nil {
+            return true
+        }
+        if scope == .relatedOrListed, isInDirectory(index, for: viewer.user) { return true }
+        // Anybody can open a direct chat with any id, and that notifies nobody. So the chat counts
+        // only once the user has accepted it.
+        let request: ChatID? = directChat(of: index, with: viewer.user).flatMap {
+            users[index].settings[$0]?.request == nil ? nil : $0
+        }
+        return sharesChat(index, with: viewer, besides: request)
+    }
+
+    private func sharesChat(_ one: Int, with viewer: Viewer, besides ignored: ChatID?) -> Bool {
+        guard let other: Int = index(of: viewer.user) else {
+            // The viewer's account is in another group, so the query has brought its chats along.
+            return viewer.chats?.contains { $0 != ignored && users[one].isListed($0) } ?? false
+        }
+        let (fewer, more): (Int, Int) =
             users[one].chats.count < users[other].chats.count ? (one, other) : (other, one)
-        return users[fewer].chats.contains { users[more].isListed($0) }
+        return users[fewer].chats.contains { $0 != ignored && users[more].isListed($0) }
     }
 }

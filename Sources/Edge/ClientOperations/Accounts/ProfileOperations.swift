@@ -28,7 +28,8 @@ struct FindUser: Operation {
             throw .invalidField("name", "must be UTF-8")
         }
         self.name = name
-        viewer = request.viewer
+        // A name that the cluster has made up, such as `~9`, is only an id.
+        viewer = AccountName(name) == nil ? request.viewerOfIDs : request.viewer
         showsExternal = request.seesExternalIDs
     }
 
@@ -56,7 +57,7 @@ struct ShowUser: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         user = try request.id()
-        viewer = request.viewer
+        viewer = request.viewerOfIDs
         showsExternal = request.seesExternalIDs
     }
 
@@ -73,7 +74,8 @@ struct ShowUser: Operation {
     }
 }
 
-/// Profiles of several users. Unknown ids are left out.
+/// Profiles of several users. Unknown ids are left out, and so are users whom the caller may not
+/// see.
 struct ListUsers: Operation {
     static let endpoint = Endpoint(
         "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "ids")
@@ -96,7 +98,7 @@ struct ListUsers: Operation {
             users.append(UserID(number))
         }
         self.users = users
-        viewer = request.viewer
+        viewer = request.viewerOfIDs
         showsExternal = request.seesExternalIDs
     }
 

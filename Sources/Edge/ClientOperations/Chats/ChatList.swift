@@ -54,7 +54,9 @@ struct ChatList: Sendable {
 
     /// Builds the page, with a row for each chat of `found.heads` that fits. Also returns the users
     /// whose profiles the caller must add to it.
-    func page(of found: ListedChats) -> (page: Page, people: [UserID]) {
+    ///
+    /// - Parameter user: the owner of the list; nil if the caller may see every profile.
+    func page(of found: ListedChats, for user: UserID?) -> (page: Page, people: [UserID]) {
         var people = HashTable<UserID, Bool>()
         var rows = JSONWriter(reserving: 512 * found.heads.count)
         var (count, bytes) = (0, 0)
@@ -76,7 +78,14 @@ struct ChatList: Sendable {
             var head = ConversationHead(row, last: last)
             if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
             if let sender = plain?.from { people[sender] = true }
-            Self.recordPeople(in: head, &people)
+            // Anybody can open a direct chat with any id, and that notifies nobody. So the user who
+            // has done so gets the other's profile only with the first message.
+            if row.ord == 0, row.kind == .direct, let user, last?.from ?? user == user {
+                people[user] = true
+                if let sender = head.settings.requestedBy { people[sender] = true }
+            } else {
+                Self.recordPeople(in: head, &people)
+            }
             head.write(into: &rows, plainLast: plain)
             count += 1
         }

@@ -123,14 +123,34 @@ struct RemoveFriend: Operation {
 struct ListBlocks: Operation {
     static let endpoint = Endpoint("GET /v1/blocks", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
-        "listBlocks", answers: [200: .object("BlocksAnswer", ["blocks": .list(.id)])])
+        "listBlocks",
+        answers: [
+            200: .object("BlocksAnswer", ["blocks": .list(.id), "people?": .list(.userProfile)])
+        ])
     private let user: UserID
-    init(_ request: OperationRequest) { user = request.user }
+    /// Whether the answer has profiles. A block ends the friendship or the request that has let the
+    /// caller look them up.
+    private let namesUsers: Bool
+    /// The answer so far, while the profiles are looked up.
+    private var list: BlocksAnswer?
+
+    init(_ request: OperationRequest) {
+        user = request.user
+        namesUsers = request.viewerOfIDs.scope != nil
+    }
+
     func start() -> Step { .ask(.lookUp(.blocked(by: user))) }
 
-    func next(_ answer: ClusterResponse) -> Step? {
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if var list {
+            list.people = answer.people
+            return .end(.body(status: 200, list.encoded()))
+        }
         guard case .found(.blocked(let users)) = answer else { return nil }
-        return .end(.body(status: 200, BlocksAnswer(blocks: users).encoded()))
+        let found: BlocksAnswer = BlocksAnswer(blocks: users)
+        guard namesUsers, !users.isEmpty else { return .end(.body(status: 200, found.encoded())) }
+        list = found
+        return .ask(.lookUp(.privacy(.profiles(.blocked(by: user), for: Viewer(user)))))
     }
 }
 

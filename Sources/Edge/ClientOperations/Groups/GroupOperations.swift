@@ -225,6 +225,8 @@ struct ListBans: Operation {
     private static let peopleMaximum = 1_000
     private let query: PrivacyQuery
     private let viewer: Viewer
+    /// The query for the profiles, if the membership group must choose whom to name.
+    private let formerMembers: ProfileQuery?
     /// The answer so far, while the profiles of the banned users are looked up.
     private var list: BansAnswer?
 
@@ -233,6 +235,7 @@ struct ListBans: Operation {
         let isByKey = request.managesChats(with: .read) || request.managesChats(with: .members)
         query = isByKey ? .bansForKey(of: chat) : .bans(of: chat, for: request.user)
         viewer = request.viewer
+        formerMembers = request.viewerOfIDs.scope == nil ? nil : .banned(in: chat)
     }
 
     func start() -> Step { .ask(.lookUp(.privacy(query))) }
@@ -246,7 +249,8 @@ struct ListBans: Operation {
         let bans = found.all.map(BansAnswer.Ban.init(user:time:)).sorted { $0.time > $1.time }
         list = BansAnswer(bans: bans)
         // An admin can ban any id. That must not reveal a profile that the admin could not look up.
-        let named = ProfileQuery.people(bans.prefix(Self.peopleMaximum).map(\.user))
+        let named: ProfileQuery =
+            formerMembers ?? .people(bans.prefix(Self.peopleMaximum).map(\.user))
         return .ask(.lookUp(.privacy(.profiles(named, for: viewer))))
     }
 }

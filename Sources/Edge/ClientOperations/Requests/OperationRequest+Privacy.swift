@@ -11,6 +11,15 @@ extension OperationRequest {
     /// The caller, for a query whose answer depends on whom the caller may find.
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
 
+    /// False for a server key, also in its session, and for an operator's view of a user.
+    var hasUsersToken: Bool { serverKey == nil && identity.epoch != nil }
+
+    /// The caller, for a query about ids that the caller has chosen, perhaps by counting.
+    var viewerOfIDs: Viewer {
+        guard !isConfined, hasUsersToken, format.has(.privateProfiles) else { return viewer }
+        return Viewer(user, scope: hasDirectory ? .relatedOrListed : .related)
+    }
+
     /// Refuses the call if `isConfined`. Use it for calls that would bring users together without
     /// the app's server, such as invites.
     func refuseIfConfined() throws(ErrorReport) {

@@ -62,7 +62,7 @@ export class Contacts {
 
   async #fetch() {
     const { server, events } = this.#context;
-    const [{ friends = [], people }, { blocks = [] }] = await Promise.all([
+    const [{ friends = [], people }, { blocks = [], people: blocked }] = await Promise.all([
       server.call("GET", "/v1/friends"),
       server.call("GET", "/v1/blocks"),
     ]);
@@ -71,6 +71,7 @@ export class Contacts {
     this.#relations = new Map(friends.map(({ user, relation }) => [user, relation]));
     for (const user of blocks) this.#relations.set(user, "blocked");
     this.#people.add(people);
+    this.#people.add(blocked);
     if (hasChanged) events.emit("blocks changed");
     events.emit("contacts");
   }

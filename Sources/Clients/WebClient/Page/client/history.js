@@ -29,6 +29,7 @@ export function joinEntries(known, added, user) {
 export class StoredHistory {
   #store;
   #user;
+  #events;
   #link;
   #expiry;
   /** When the next stored entry expires, by chat. */
@@ -39,6 +40,7 @@ export class StoredHistory {
   #removed = new Set();
 
   constructor({ store, events, link, user, expiry }) {
+    this.#events = events;
     this.#link = link;
     this.#expiry = expiry;
     this.#user = user;
@@ -68,6 +70,7 @@ export class StoredHistory {
     const pushed = this.#pushed.get(chat) ?? [];
     const stored = (await this.#store.get(`entries/${chat}`)) ?? [];
     const run = joinEntries(stored, pushed, this.#user) ?? pushed;
+    this.#events.emit("entries read", run);
     return statesAsOf(run.at(-1)?.seq, this.#expiry.presentRun(run));
   }
 

@@ -12,6 +12,10 @@ export class People {
   #profiles = new Map();
   #checkedAt = new Map();
   #wanted = new Set();
+  /** For each user, the `{chat, at}` of an entry that has the user. */
+  #places = new Map();
+  /** Users whose profiles the cluster has withheld. A further entry of theirs may bring them. */
+  #withheld = new Set();
   #lists = new StableLists();
   #fetchSoon;
   #saveSoon;
@@ -21,6 +25,8 @@ export class People {
     this.#fetchSoon = coalesced(events, 100, () => this.#fetchWanted());
     this.#saveSoon = coalesced(events, 100, () => store.put("people", this.#profiles));
     events.onSession(this.#fetchSoon);
+    events.onFrame("entry", (entry) => this.#locate([entry]));
+    events.on("entries read", (entries) => this.#locate(entries));
     // The operator may have turned the directory on.
     events.onSession(() => this.#setDirectoryOff(false));
   }
@@ -130,6 +136,17 @@ export class People {
     if (profiles.length > 0) this.#changed();
   }
 
+  #locate(entries) {
+    for (const { chat, seq, from, by, users = [], reactions = [], replies } of entries) {
+      const others = [...reactions, replies].flatMap((part) => part?.users ?? []);
+      for (const user of [from, by ?? from, ...users, ...others]) {
+        if (this.#profiles.has(user)) continue;
+        this.#places.set(user, { chat, at: seq });
+        if (this.#withheld.delete(user)) this.outdate([user]);
+      }
+    }
+  }
+
   #changed() {
     this.#saveSoon();
     this.#context.events.emit("people");
@@ -165,6 +182,21 @@ export class People {
       const { users } = await server.call("GET", `/v1/users?ids=${ids.join(",")}`);
       for (const id of ids) this.#wanted.delete(id);
       this.#replace(users);
+      for (const id of ids) this.#withheld.add(id);
+      await this.#fetchFromPages(ids);
+    }
+  }
+
+  /** A former member has no profile by id, but a page of entries names its users. */
+  async #fetchFromPages(users) {
+    const { server, events, link } = this.#context;
+    for (const user of users) {
+      const place = this.#places.get(user);
+      this.#places.delete(user);
+      if (place && link.isOnline && !this.#profiles.has(user)) {
+        await events.background(server.request({ op: "get", ...place, people: true }));
+      }
+      if (this.#profiles.has(user)) this.#withheld.delete(user);
     }
   }
 }

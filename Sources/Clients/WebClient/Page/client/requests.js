@@ -23,7 +23,9 @@ export class Requests {
       if (!this.#link.isOnline) await this.#nextSession();
       try {
         const answer = await this.#link.request(frame);
-        if (frame.op === "get") this.#addPeople(answer.people);
+        if (frame.op !== "get") return answer;
+        this.#addPeople(answer.people);
+        if (!frame.people) this.#events.emit("entries read", answer.entries ?? []);
         return answer;
       } catch (error) {
         if (!error.isTemporary || attempt === ATTEMPTS_MAXIMUM) throw error;

@@ -105,7 +105,10 @@ struct SameAnswersTests {
                 let questions = values.questions(at: now)
                 guard format >= .fourth else { return questions }
                 let user = values.user()
+                let viewer = Viewer(user, scope: values.flag() ? .related : .relatedOrListed)
+                let profiles: [ProfileQuery] = [.profiles(values.users()), .user(values.user())]
                 return questions + [.logIns(of: user), .ownAccount(user)]
+                    + profiles.map { MembershipQuery.privacy(.profiles($0, for: viewer)) }
                     + RandomValues.addresses.map(MembershipQuery.account)
             }
             for (plain, query) in zip(plain, queries) {

@@ -1,0 +1,82 @@
+import Base
+import ChatTypes
+import Membership
+import MembershipWire
+import Testing
+
+@Suite("Who gets a profile by its id")
+struct ProfileTests {
+    private let gus: UserID = UserID(1)
+    private let anna: UserID = UserID(2)
+    private var registry: Registry
+
+    init() throws {
+        registry = try Registry.upgraded(users: 5)
+        registry.rules.version = MachineRules.newestVersion(in: .eighth)
+        registry.machine.follow(registry.rules)
+    }
+
+    private func named(_ query: ProfileQuery, for viewer: Viewer) throws -> [UInt64] {
+        let answer: MembershipAnswer = try registry.ask(.privacy(.profiles(query, for: viewer)))
+        #expect(try registry.restored().ask(.privacy(.profiles(query, for: viewer))) == answer)
+        guard case .profiles(let profiles) = answer else { throw MissingAnswer() }
+        return profiles.map(\.user.rawValue)
+    }
+
+    private func counted(by user: UserID, _ scope: Viewer.Scope = .related) throws -> [UInt64] {
+        try named(.profiles((1...5).map { UserID($0) }), for: Viewer(user, scope: scope))
+    }
+
+    @Test("a direct chat shows the one who has opened it, and the other once she accepts")
+    mutating func direct() throws {
+        #expect(try counted(by: gus) == [1])
+        try registry.askDirect(1, 2)
+        #expect(try counted(by: gus) == [1] && counted(by: anna) == [1, 2])
+        try registry.privacy(.decline(ChatID(1), by: anna))
+        #expect(try counted(by: gus) == [1] && counted(by: anna) == [1, 2])
+        try registry.privacy(.accept(ChatID(1), by: anna))
+        #expect(try counted(by: gus) == [1, 2])
+    }
+
+    @Test("a group chat and a friend request show both sides while they last")
+    mutating func relations() throws {
+        try registry.askGroup(by: 1, [2])
+        _ = try registry.change(1, .requestFriend(UserID(3)))
+        #expect(try counted(by: gus) == [1, 2, 3] && counted(by: UserID(3)) == [1, 3])
+        _ = try registry.group(.removeMember(anna), by: 1)
+        _ = try registry.change(1, .removeFriend(UserID(3)))
+        #expect(try counted(by: gus) == [1])
+    }
+
+    @Test("the directory shows those whom a search would find")
+    mutating func directory() throws {
+        try registry.choose(PrivacyChange(isInDirectory: false), by: 2)
+        _ = try registry.change(3, .block(gus))
+        #expect(try counted(by: gus, .relatedOrListed) == [1, 4, 5])
+    }
+
+    @Test("bans name those who were members")
+    mutating func bans() throws {
+        try registry.askGroup(by: 1, [2])
+        for user in [anna, UserID(3)] { _ = try registry.group(.ban(user), by: 1) }
+        #expect(try named(.banned(in: ChatID(1)), for: Viewer(gus)) == [2])
+        #expect(try counted(by: gus) == [1])
+        _ = try registry.group(.unban(anna), by: 1)
+        try registry.askToJoin(3, by: 1)
+        for user in [anna, UserID(3)] { _ = try registry.group(.ban(user), by: 1) }
+        #expect(try named(.banned(in: ChatID(1)), for: Viewer(gus)) == [3])
+    }
+
+    @Test("blocks name those who were friends or had an open request")
+    mutating func blocks() throws {
+        try registry.makeFriends(1, 2)
+        try registry.askGroup(by: 3, [1])
+        try registry.askDirect(1, 4)
+        for user: UInt64 in 2...5 { _ = try registry.change(1, .block(UserID(user))) }
+        #expect(try named(.blocked(by: gus), for: Viewer(gus)) == [2, 3])
+        _ = try registry.change(1, .unblock(UserID(5)))
+        _ = try registry.change(5, .requestFriend(gus))
+        _ = try registry.change(1, .block(UserID(5)))
+        #expect(try named(.blocked(by: gus), for: Viewer(gus)) == [2, 3, 5])
+    }
+}
