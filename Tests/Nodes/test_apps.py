@@ -77,16 +77,17 @@ class Apps(unittest.TestCase):
         ben = self.call(201, "POST /v1/users", {"external": "4712", "display_name": "Ben"}, key)
         ben |= self.log_in(sub="4712") | {"created": ben["user"]}
         self.assertEqual(ben["user"], ben["created"])
-        self.assertEqual(
-            self.call(200, f"GET /v1/users/{anna['user']}", token=ben["token"]),
-            {"user": "2", "name": "~2", "display_name": "Anna Berg", "avatar": picture},
-        )
+        self.call(404, f"GET /v1/users/{anna['user']}", token=ben["token"])
         found = self.call(200, "GET /v1/users?external=4712", token=key)["users"]
         self.assertEqual([(user["user"], user["external"]) for user in found], [("3", "4712")])
 
         order = {"kind": "group", "external": "order-A-1042", "members": ["3", shop["user"]]}
         chat = self.call(201, "POST /v1/chats", order, key, anna["user"])["chat"]
         self.assertEqual(self.call(200, "POST /v1/chats", order, key, anna["user"])["chat"], chat)
+        self.assertEqual(
+            self.call(200, f"GET /v1/users/{anna['user']}", token=ben["token"]),
+            {"user": "2", "name": "~2", "display_name": "Anna Berg", "avatar": picture},
+        )
         messages = f"/v1/chats/{chat}/messages"
         self.call(201, f"POST {messages}", message("Your order has shipped"), key, node=2)
         self.call(403, f"POST {messages}", message("Not Anna's words"), key, anna["user"])

@@ -118,7 +118,9 @@ public struct OperationFactory: Sendable {
     ) -> any RunningOperation {
         let viewer: Viewer = Viewer(user, needsSharedChat: reach == .sharedChat)
         let filter = PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads)
-        return ReadPage(frame.chat, frame.position, limit: frame.limit, filter, for: viewer)
+        return ReadPage(
+            frame.chat, frame.position, limit: frame.limit, filter, for: viewer,
+            wantsPeople: frame.wantsPeople)
     }
 
     public static func operation(for frame: SyncFrame, of user: UserID) -> any RunningOperation {

@@ -35,8 +35,8 @@ public struct EntryPage: Hashable, Sendable {
     /// the page starts with the first entry that the user may read, this is the digest of the entry
     /// before it.
     public var digestBefore: UInt64?
-    /// The profiles of the users in `entries`, without `about` and `data`. Only a cluster whose
-    /// `accounts.reach` is `shared_chat` sends them.
+    /// The profiles of the users in `entries`, without `about` and `data`. They come if the request
+    /// has `people`, or if `accounts.reach` is `shared_chat`.
     public var people: [UserProfile] = []
 
     /// A page ends at this size, but contains at least one entry if there is one.

@@ -90,14 +90,15 @@ extension MembershipQuery {
         }
     }
 
-    /// The viewer is the user who looks other users up. If the viewer may find only those who share
-    /// a chat with them, the caller must first read the viewer's chats, and add them by
+    /// The viewer is the user who looks other users up. If the answer depends on who shares a chat
+    /// with the viewer, the caller must first read the viewer's chats, and add them by
     /// `with(viewersChats:)`. This is the viewer in that case, and otherwise nil.
     public var viewerWithoutChats: UserID? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),
             .privacy(.directoryByWords(_, _, let viewer)):
-            viewer.needsSharedChat && viewer.chats == nil ? viewer.user : nil
+            (viewer.needsSharedChat || viewer.scope != nil) && viewer.chats == nil
+                ? viewer.user : nil
         default: nil
         }
     }

@@ -48,7 +48,8 @@ extension MembershipMachine {
     }
 
     /// Whether the viewer may find the user. A viewer with `needsSharedChat` finds only users who
-    /// have one of the viewer's chats in their chat list. A viewer with a `scope` finds those in it.
+    /// have one of the viewer's chats in their chat list. A viewer with a `scope` finds those in
+    /// that scope.
     func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
         guard viewer.needsSharedChat || viewer.scope != nil, user != viewer.user else {
             return true

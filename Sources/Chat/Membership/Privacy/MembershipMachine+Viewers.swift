@@ -14,7 +14,7 @@ extension MembershipMachine {
         // it is.
         case .profiles(.account(let name), _) where EmailAddress(name) != nil:
             return .refused(.notFound)
-        case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
+        case .profiles(let query, let viewer): return answer(query, for: viewer)
         // Nodes no longer send this query. `directoryByWords` has replaced it.
         case .directory: return .refused(.undecodable)
         case .directoryByWords(let text, let position, let viewer):

@@ -16,6 +16,9 @@
 public enum AddedField: UInt16, CaseIterable, Sendable {
     /// For tests. No stored value has it.
     case example = 0
+    case viewerScope = 5
+    case bannedStrangers = 6
+    case blockedStrangers = 7
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

@@ -86,6 +86,8 @@ struct ListChats: Operation {
         "listChats", query: ["cursor?": .cursor, "limit?": .limit],
         answers: [200: .conversationPage])
     private let user: UserID
+    /// Whether the caller is a server key or an operator, who may see every profile.
+    private var namesAll: Bool = false
     private var list: ChatList
     /// Whether the client's cursor was too old, so that the list starts over and tells the client
     /// to load everything anew.
@@ -99,6 +101,7 @@ struct ListChats: Operation {
             ChatList(
                 cursor: try request.query.value(of: "cursor"),
                 limit: try Page.clamped(try request.query.number("limit"))))
+        namesAll = !request.hasUsersToken
     }
 
     init(of user: UserID, _ list: ChatList) {
@@ -116,7 +119,7 @@ struct ListChats: Operation {
             isReset = true
             return start()
         }
-        var (page, people) = list.page(of: found)
+        var (page, people) = list.page(of: found, for: namesAll ? nil : user)
         page.rest.isReset = isReset
         let accepted = found.heads.indices.filter { row in
             guard let settings = found.settings[found.heads[row].chat] else { return false }
@@ -138,6 +141,7 @@ struct ReadPage: Operation {
         query: [
             "after?": .number, "before?": .number, "at?": .number, "limit?": .limit,
             "only?": .word("messages"), "thread?": .thread, "threads?": .threads,
+            "people?": .flag,
         ], answers: [200: .entryPage])
     private let chat: ChatID
     private var reader: ChatReader
@@ -153,8 +157,8 @@ struct ReadPage: Operation {
     /// user's history starts there. If it does, the answer gets the digest (hash) of the earlier
     /// entries, which the user cannot read.
     private var page: (entries: [EncodedEntry], head: SequenceNumber)?
-    /// Whether the page comes with the profiles of its users. A caller who finds only the present
-    /// members of their chats could not learn a former member's name otherwise.
+    /// Whether the page comes with the profiles of its users, which is the only way to a former
+    /// member's name. It costs a look-up, so only a confined caller gets them without asking.
     private let namesUsers: Bool
     /// The finished page, while the profiles of its users are looked up.
     private var unnamed: (page: EntryPage, entries: [EncodedEntry])?
@@ -171,17 +175,17 @@ struct ReadPage: Operation {
             isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
         self.init(
             try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
-            for: request.viewer)
+            for: request.viewer, wantsPeople: try query.flag("people"))
         reader = request.chatReader
     }
 
     init(
         _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter,
-        for viewer: Viewer
+        for viewer: Viewer, wantsPeople: Bool
     ) {
         let user: UserID = viewer.user
         self.chat = chat
-        namesUsers = viewer.needsSharedChat
+        namesUsers = wantsPeople || viewer.needsSharedChat
         reader = ChatReader(user: user)
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
         query =
@@ -248,10 +252,13 @@ struct ReadPage: Operation {
     }
 
     /// The authors come first, because a look-up returns a limited number of profiles. Mentions do
-    /// not count: a message can mention any id, which would reveal everybody's name.
+    /// not count: a message can mention any id, which would reveal everybody's name. Neither do
+    /// those with whom a chat was opened, until it has a message: see `ChatList.page`.
     private static func users(in entries: [EncodedEntry]) -> [UserID] {
         let authors: Set<UserID> = Set(entries.map(\.from))
-        let others: [UserID] = entries.filter { $0.kind != .message }.flatMap(\.decoded.users)
+        let hasMessage: Bool = entries.contains { $0.kind == .message }
+        let others: [UserID] = entries.filter { hasMessage || $0.seq.rawValue > 1 }
+            .flatMap(\.otherUsers)
         let all: [UserID] = authors.sorted() + Set(others).subtracting(authors).sorted()
         return Array(all.prefix(MembershipBounds.peopleMaximum))
     }
@@ -325,6 +332,17 @@ extension Step {
 }
 
 extension EncodedEntry {
+    /// Who has joined, left, got a role, reacted, replied or moderated, by this entry.
+    fileprivate var otherUsers: [UserID] {
+        guard plainText == nil, plainReply == nil else { return [] }
+        let entry: ChatEntry = decoded
+        var users: [UserID] = entry.users
+        for case .reactions(let reactions) in entry.details { users += reactions.flatMap(\.users) }
+        for case .replies(let replies) in entry.details { users += replies.users }
+        for case .by(let moderator) in entry.details { users.append(moderator) }
+        return users
+    }
+
     fileprivate var hasUnreadReplies: Bool {
         guard plainText == nil, plainReply == nil, kind == .message else { return false }
         for case .replies(let replies) in decoded.details { return replies.state?.unread ?? 0 > 0 }

@@ -110,6 +110,7 @@ private struct Tour {
         try await ben.accept(direct)
         try await ben.block(cleo.user)
         #expect(try await ben.blockedUsers() == [cleo.user])
+        #expect(try await ben.blockedProfiles().isEmpty)
         try await ben.unblock(cleo.user)
         try await ben.report(.user(cleo.user), reason: "spam", text: "Twice")
         #expect(try await cluster.control("reports").contains("Twice"))
@@ -144,6 +145,8 @@ private struct Tour {
         try await anna.ban(ben.user, from: chat)
         #expect(try await anna.bans(of: chat).bans.map(\.user) == [ben.user])
         try await anna.liftBan(of: ben.user, in: chat)
+        let named = try await anna.profiles(in: chat, around: SequenceNumber(1))
+        #expect(named.map(\.user) == [anna.user, ben.user])
     }
 
     func messages() async throws {

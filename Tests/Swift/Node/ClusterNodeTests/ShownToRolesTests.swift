@@ -72,8 +72,8 @@ struct ShownToRolesTests {
             let route = APIRoute("GET", Bytes("/v1/chats/\(chat.digits)/receipts"))
             let receipts: ReceiptsAnswer = try cluster.get(route, by: viewer, at: 0)
             if !receipts.receipts.isEmpty { signs.insert(.positions) }
-            let profile: UserProfile = try cluster.get(.user(rita.user), by: viewer, at: 0)
-            if profile.status != nil { signs.insert(.status) }
+            let found: UsersAnswer = try cluster.get(.findUser(name: "rita"), by: viewer, at: 0)
+            if try #require(found.users.first).status != nil { signs.insert(.status) }
             return signs
         }
 

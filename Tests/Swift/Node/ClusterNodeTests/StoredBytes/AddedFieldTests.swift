@@ -1,4 +1,6 @@
 import Base
+import Membership
+import MembershipWire
 import Testing
 
 @Suite("Bytes of added fields")
@@ -18,6 +20,33 @@ struct AddedFieldTests {
         }
     }
 
+    /// Compares by their bytes the values that have no `==`.
+    private struct Stored<Value: ByteCodable>: ByteCodable, Equatable {
+        let value: Value
+
+        init(_ value: Value) { self.value = value }
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            value = try Value(from: &reader)
+        }
+
+        func encode(into writer: inout ByteWriter) { value.encode(into: &writer) }
+
+        static func == (left: Self, right: Self) -> Bool { left.encoded() == right.encoded() }
+    }
+
+    private static var bannedStranger: Stored<GroupExtras> {
+        var extras = GroupExtras()
+        extras.ban(UserID(2), asStranger: true, at: WallTime(milliseconds: 3))
+        return Stored(extras)
+    }
+
+    private static var blockedStranger: Stored<FriendList> {
+        var friends = FriendList()
+        friends.block(UserID(2), asStranger: true)
+        return Stored(friends)
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -25,6 +54,9 @@ struct AddedFieldTests {
     ) -> (value: any ByteCodable & Equatable, format: ClusterFormat) {
         switch field {
         case .example: (Example(), .eighth)
+        case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
+        case .bannedStrangers: (bannedStranger, .eighth)
+        case .blockedStrangers: (blockedStranger, .eighth)
         }
     }
 
