@@ -31,8 +31,8 @@ public struct EntryPage: Hashable, Sendable {
     public var entries: [EntryFrame]
     /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
-    /// The profiles of the users in `entries`, without `about` and `data`. Only a cluster whose
-    /// `accounts.reach` is `shared_chat` sends them.
+    /// The profiles of the users in `entries`, without `about` and `data`. They come if the request
+    /// has `people`, or if `accounts.reach` is `shared_chat`.
     public var people: [UserProfile] = []
 
     /// A page ends at this size, but contains at least one entry if there is one.

@@ -18,6 +18,12 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case example = 0
     /// In a chat's row: the last entry whose digest covers its content.
     case digestBoundary = 1
+    /// In a query for profiles: whom the viewer may see by id.
+    case viewerScope = 5
+    /// In a group chat: the banned users who had nothing to do with it.
+    case bannedStrangers = 6
+    /// In an account: the blocked users who had nothing to do with it.
+    case blockedStrangers = 7
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

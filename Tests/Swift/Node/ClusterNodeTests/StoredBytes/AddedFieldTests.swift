@@ -1,5 +1,7 @@
 import Base
 import ChatTypes
+import Membership
+import MembershipWire
 import MessageWire
 import Messages
 import Testing
@@ -56,6 +58,33 @@ struct AddedFieldTests {
         }
     }
 
+    /// Compares by their bytes the values that have no `==`.
+    private struct Stored<Value: ByteCodable>: ByteCodable, Equatable {
+        let value: Value
+
+        init(_ value: Value) { self.value = value }
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            value = try Value(from: &reader)
+        }
+
+        func encode(into writer: inout ByteWriter) { value.encode(into: &writer) }
+
+        static func == (left: Self, right: Self) -> Bool { left.encoded() == right.encoded() }
+    }
+
+    private static var bannedStranger: Stored<GroupExtras> {
+        var extras = GroupExtras()
+        extras.ban(UserID(2), asStranger: true, at: WallTime(milliseconds: 3))
+        return Stored(extras)
+    }
+
+    private static var blockedStranger: Stored<FriendList> {
+        var friends = FriendList()
+        friends.block(UserID(2), asStranger: true)
+        return Stored(friends)
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -64,6 +93,9 @@ struct AddedFieldTests {
         switch field {
         case .example: (Example(), .eighth)
         case .digestBoundary: (UpgradedChat(), .eighth)
+        case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
+        case .bannedStrangers: (bannedStranger, .eighth)
+        case .blockedStrangers: (blockedStranger, .eighth)
         }
     }
 
