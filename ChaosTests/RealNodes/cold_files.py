@@ -26,6 +26,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 from bucket_backups import MinIO
 from harness.cold_files import PART_BYTES, ColdCluster
 from harness.nodes import NEWEST_FORMAT, NO_SPLITS_BY_SIZE, attempts
+from harness.releases import Upgrading
 from harness.uploads import CHUNK, Files
 from large_backup import SlowLink
 from large_store import SMALL_LOG, UPLOADERS, memory_at_rest, send_files
@@ -34,6 +35,10 @@ ADDRESS = "s3://backups/files"
 FILE_BYTES = 1 << 20
 KILLS = 3
 WAIT_SECONDS = 900
+
+
+class UpgradedCluster(Upgrading, ColdCluster):
+    pass
 
 
 @contextlib.contextmanager
@@ -76,9 +81,9 @@ class Cycle:
             self.upgrade()
 
     def upgrade(self) -> None:
-        self.cluster.programs = {}
         for node in range(3):
             self.cluster.stop(node)
+            del self.cluster.programs[node]
             self.cluster.start()
         assert self.cluster.order("upgrade", "finish")["format"] == NEWEST_FORMAT
 
@@ -165,7 +170,7 @@ class Cycle:
 
 
 def check_cycle(mebibytes: int) -> None:
-    cluster = ColdCluster(3, history={}, controller={"stepMilliseconds": 100})
+    cluster = UpgradedCluster(3, history={}, controller={"stepMilliseconds": 100})
     with bucket_for(cluster, 100) as (minio, link):
         cycle = Cycle(cluster, minio)
         cycle.fill(mebibytes)

@@ -16,12 +16,14 @@ import pathlib
 import random
 import re
 import socket
+import ssl
 import struct
 import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
+from harness.keyed import Keys
 from harness.nodes import CONNECT, ROOT, UPGRADE, Cluster, User, frame, message, read_all
 from harness.peers import with_payload
 
@@ -91,7 +93,7 @@ class Mutator:
 
 def finish(connection, data):
     """The node may answer or hang up. Only silence is a failure."""
-    with contextlib.suppress(ConnectionError):
+    with contextlib.suppress(ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
         connection.sendall(data)
         with contextlib.suppress(OSError):
             connection.shutdown(socket.SHUT_WR)
@@ -107,6 +109,7 @@ class Fuzzer(Mutator):
     def __init__(self, cluster, seed):
         super().__init__(seed)
         self.cluster = cluster
+        self.keys = {"peer": Keys(cluster, "cluster"), "admin": Keys(cluster, "admin")}
         self.greeting = self.start()
         self.admin = next(cluster.folder.rglob("admin")).read_text().strip()
         self.check()
@@ -127,7 +130,7 @@ class Fuzzer(Mutator):
         with socket.create_server(self.cluster.address("peer", 1)) as server:
             server.settimeout(60)
             self.cluster.start_node(0)
-            with server.accept()[0] as connection:
+            with self.keys["peer"].accept(server.accept()[0]) as connection:
                 greeting = connection.recv(4096)
         self.cluster.start()
         return greeting
@@ -147,6 +150,13 @@ class Fuzzer(Mutator):
                     pass
                 finish(connection, data)
 
+    def talk_as_peer(self, data):
+        """The port also takes links without a key, from nodes of the previous release."""
+        if self.random.random() < 0.5:
+            return self.talk("peer", data)
+        with self.keys["peer"].connect(self.cluster.address("peer", 1)) as connection:
+            finish(connection, data)
+
     def round(self):
         """For each protocol: a mutated message in whole framing, then mutated framing."""
         pick, mutate, token = self.random.choice, self.mutate, self.user.token
@@ -163,8 +173,10 @@ class Fuzzer(Mutator):
         stream = b"".join(counted(jute(xid) + packet) for xid, packet in enumerate(packets, 1))
         self.talk("coordination", stream, CONNECT)
         self.talk("coordination", mutate(pick([CONNECT + stream, b"mntr"]), "coordination"))
-        self.talk("peer", mutate(self.greeting, "peer"))
-        self.talk("peer", with_payload(self.greeting, mutate(self.greeting[48:], "peer")))
+        self.talk_as_peer(mutate(self.greeting, "peer"))
+        self.talk_as_peer(with_payload(self.greeting, mutate(self.greeting[48:], "peer")))
+        port = pick(["peer", "admin"])
+        self.talk(port, mutate(self.keys[port].client_hello(), "tls"))
 
     def check(self):
         """Both nodes still store messages. On a busy machine they can lack a leader for a while."""

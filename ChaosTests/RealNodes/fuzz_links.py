@@ -9,7 +9,6 @@ for a few thousand inputs, and its nodes only have to keep running.
 import collections
 import io
 import pathlib
-import socket
 import sys
 import time
 
@@ -17,16 +16,17 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes")
 
 from fuzz import Mutator, finish
 from harness import peers
+from harness.keyed import Keys
 from harness.nodes import Cluster, User
 
 
-def record_first_node(cluster):
+def record_first_node(cluster, keys):
     """Starts the cluster, ends its first node, and returns what that has told the second.
 
     The sections are sorted by kind, so that heartbeats do not crowd out the rare ones.
     """
     second = cluster.nodes[1]
-    with peers.Recorder(cluster.address("peer", 1)) as recorder:
+    with peers.Recorder(cluster.address("peer", 1), keys) as recorder:
         port, second["peerPort"] = second["peerPort"], recorder.port
         cluster.save()
         cluster.start_node(0)
@@ -55,14 +55,15 @@ def fuzz_cluster(mutator, links):
     """Each link gets a mutated section, and then a mutated list of sections."""
     pick, mutate = mutator.random.choice, mutator.mutate
     with Cluster(3, gateway={"messagesPerSecond": 0}) as cluster:
-        sections = record_first_node(cluster)
+        keys = Keys(cluster, "cluster")
+        sections = record_first_node(cluster, keys)
         secret = bytes.fromhex(next(cluster.folder.rglob("cluster")).read_text())
         try:
             for _ in range(links):
                 hello, frame, (kind, group, body) = pick(sections[pick(sorted(sections))])
                 payloads = [peers.section_list(kind, group, mutate(body, kind)),
                             mutate(peers.section_list(kind, group, body), kind)]
-                with socket.create_connection(cluster.address("peer", 1), timeout=60) as connection:
+                with keys.connect(cluster.address("peer", 1)) as connection:
                     assert peers.prove(connection, hello, secret), "the node refuses the proof"
                     finish(connection, b"".join(peers.with_payload(frame, data) for data in payloads))
             assert [node.poll() for node in cluster.running.values()] == [None, None]

@@ -8,7 +8,6 @@ usage: python3 -B ChaosTests/RealNodes/kernel_faults.py [--programs DIR] [--faul
 import argparse
 import contextlib
 import json
-import os
 import re
 import shutil
 import signal
@@ -24,8 +23,7 @@ from types import FrameType
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
-from harness.chatting import ChatCluster
-from harness.namespaces import TOOLS, Fault, Network, host_address
+from harness.namespaces import CLIENT_ADDRESS, Fault, NamespaceCluster, Network, obstacle
 from harness.nodes import PROGRAMS, attempts
 from harness.recording import History, RecordedChat, RecordedZnode
 
@@ -50,27 +48,18 @@ CHECKERS = ["Linearizable", "ZnodesAreLinearizable"]
 ENDING_SIGNALS = [signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGALRM]
 
 
-class NamespaceCluster(ChatCluster):
-    """Each node runs on a host of its own."""
+class SteeredCluster(NamespaceCluster):
+    """Runs the programs under test, and has its leaders where the test wants them."""
 
     def __init__(self, network: Network, programs: Path) -> None:
-        self.network, self.programs_folder = network, programs
-        super().__init__(len(NODES), shards=1, raft=TIMEOUTS)
-        for node in NODES:
-            self.programs[node] = programs
-            self.nodes[node] |= {"host": host_address(node), "adminHost": host_address(node)}
-        self.save()
-
-    def node_command(self, node: int, *options: str, program: str = "chatnode") -> list[str | Path]:
-        command = super().node_command(node, *options, program=program)
-        return [*self.network.command_prefix(node), *command]
+        self.programs_folder = programs
+        trusted = [f"{CLIENT_ADDRESS}/32"]
+        super().__init__(network, shards=1, raft=TIMEOUTS, trustedNetworks=trusted)
+        self.programs = dict.fromkeys(NODES, programs)
 
     def command(self, program: str, *arguments: str) -> list[str | Path]:
         command: list[str | Path] = super().command(self.programs_folder / program, *arguments)
         return command
-
-    def address(self, port: str, node: int = 0) -> tuple[str, int]:
-        return host_address(node), self.nodes[node][f"{port}Port"]
 
     def terms_led_by(self, node: int) -> dict[int, int]:
         """The term of each group of `GROUPS` that the node leads."""
@@ -142,7 +131,7 @@ class Load(contextlib.ExitStack):
         self.wait_until(what, lambda: all(count(client) >= goal for client, goal in goals))
 
 
-def cut_off(cluster: NamespaceCluster, chat: RecordedChat, leader: int, fault: Fault) -> None:
+def cut_off(cluster: SteeredCluster, chat: RecordedChat, leader: int, fault: Fault) -> None:
     history, majority = chat.history, [node for node in NODES if node != leader]
     znodes = {node: RecordedZnode(cluster, history, f"writer at n{node + 1}") for node in majority}
     clients = [Client(target, node, leader) for node in majority for target in (chat, znodes[node])]
@@ -166,7 +155,7 @@ def repeat_until_done(what: str, action: Callable[[int], bool], node: int) -> No
             return
 
 
-def record(cluster: NamespaceCluster, history: History, faults_count: int) -> None:
+def record(cluster: SteeredCluster, history: History, faults_count: int) -> None:
     cluster.start()
     anna = cluster.register("anna")
     chat = RecordedChat(cluster, history, anna, cluster.create(anna))
@@ -216,18 +205,6 @@ def end_run(number: int, _: FrameType | None) -> None:
     sys.exit(128 + number)
 
 
-def create_network() -> Network | str:
-    """Returns the reason if this machine cannot have one."""
-    if os.geteuid() != 0:
-        return "needs root"
-    if missing := [tool for tool in TOOLS if not shutil.which(tool)]:
-        return f"needs {', '.join(missing)}"
-    try:
-        return Network(len(NODES))
-    except PermissionError:
-        return "needs the right to create network namespaces"
-
-
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -255,11 +232,10 @@ def main() -> None:
     for number in ENDING_SIGNALS:
         signal.signal(number, end_run)
     signal.alarm(RUN_SECONDS_MAXIMUM)
-    network = create_network()
-    if isinstance(network, str):
-        print(f"skipped: {network}")
+    if reason := obstacle():
+        print(f"skipped: {reason}")
         return
-    cluster = NamespaceCluster(network, options.programs.resolve())
+    cluster = SteeredCluster(Network(len(NODES)), options.programs.resolve())
     with cluster, cluster.showing_its_log(), history_folder() as folder:
         with open(folder / "history.jsonl", "w") as file:
             record(cluster, History(file), options.faults)

@@ -15,7 +15,12 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes")
 from harness import nodes
 from harness.chatting import ChatCluster
 from harness.nodes import attempts
+from harness.releases import Upgrading
 from harness.steady_load import Hook, Load
+
+
+class UpgradedCluster(Upgrading, ChatCluster):
+    pass
 
 
 class Keepsakes:
@@ -124,7 +129,7 @@ def main():
         parser.error("--clients must be at least 2")
     hook = Hook()
     settings = {"shards": 2, "hooks": hook.settings, "history": {"sealBytes": 256 << 10}}
-    with ChatCluster(3, **settings) as cluster, cluster.showing_its_log():
+    with UpgradedCluster(3, **settings) as cluster, cluster.showing_its_log():
         cluster.programs = dict.fromkeys(range(3), previous)
         cluster.launch()
         cluster.order("status", "--wait", 60, programs=previous)

@@ -289,6 +289,7 @@ def upgrade_units() -> Iterator[Unit]:
     }
     releases_by_file = {
         "upgrade": [LAST_RELEASE],
+        "upgrade_links": [LAST_RELEASE],
         "upgrade_without": [LAST_RELEASE],
         "upgrade_from_older": [OLDER_RELEASE, LAST_RELEASE],
     }

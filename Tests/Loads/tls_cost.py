@@ -1,4 +1,6 @@
-"""The processor time of three nodes for one message at a time, without and with TLS on all ports.
+"""The processor time of three nodes for one message at a time, from a client without and with TLS.
+
+The links between the nodes have TLS in both cases.
 
 usage: python3 Tests/Loads/tls_cost.py
 """
@@ -9,7 +11,7 @@ import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
 
-from harness.nodes import PORTS, Cluster, User
+from harness.nodes import Cluster, User
 
 MESSAGES_COUNT = 300
 
@@ -30,7 +32,7 @@ def cost_us(cluster, user):
 
 def main():
     limits = {"gateway": {"messagesPerSecond": 0}}
-    with Cluster(3, **limits) as plain, Cluster(3, required=PORTS, **limits) as secure:
+    with Cluster(3, **limits) as plain, Cluster(3, has_certificate=True, **limits) as secure:
         plain.start()
         secure.start()
         pairs = [(cluster, User(cluster, "anna")) for cluster in [plain, secure]]

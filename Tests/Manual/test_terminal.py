@@ -43,7 +43,7 @@ class TerminalChat(unittest.TestCase):
 
     @needs("openssl")
     def test_messages_arrive_once_and_in_order_while_the_only_given_node_dies(self):
-        cluster = self.start(3, required=["client"])
+        cluster = self.start(3, has_certificate=True)
         home = self.users[0].call("GET", "/v1/gateway")["node"] - 1
         anna, ben = self.open(cluster, "anna", "ben", home), self.open(cluster, "ben", "anna", home)
         texts = [f"{number} ü" for number in range(90)] + ["🐦" * 5_000, "end"]
@@ -79,7 +79,7 @@ class TerminalChat(unittest.TestCase):
 
     @needs("openssl")
     def test_mistakes_are_explained(self):
-        cluster = self.start(required=["client"])
+        cluster = self.start(has_certificate=True)
         cluster.make_certificate("other")
         address, other = url(cluster), str(cluster.folder / "other.pem")
         for arguments, variables, reason in [
@@ -88,7 +88,6 @@ class TerminalChat(unittest.TestCase):
             ([address, "anna", "cleo"], {}, "there is no user cleo"),
             ([address, "anna", "ben"], {"PASSWORD": "wrong"}, "wrong_credentials"),
             ([address, "anna", "ben"], {"SSL_CERT_FILE": other}, "certificate verify failed"),
-            ([address.replace("https", "http"), "anna", "ben"], {}, "requires TLS"),
         ]:
             with self.subTest(reason):
                 terminal = Terminal(cluster, *arguments, **variables)

@@ -15,6 +15,7 @@ import unittest
 from harness import nodes, uploads
 from harness.chatting import ChatCluster
 from harness.folders import flip_byte, runs
+from harness.keyed import Keys
 from harness.nodes import attempts
 from harness.places import COMPILER, needs_compiler
 
@@ -72,6 +73,9 @@ def back_up_with(cluster, folder, is_due, action, timeout=12, options=()):
     with contextlib.ExitStack() as stack:
         for node, settings in enumerate(cluster.nodes):
             relay = stack.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Relay))
+            relay.socket = Keys(cluster, "admin").server.wrap_socket(
+                relay.socket, server_side=True, do_handshake_on_connect=False
+            )
             vars(relay).update(node=node, target=cluster.address("admin", node), before=before)
             threading.Thread(target=relay.serve_forever, args=[0.02]).start()
             stack.callback(relay.shutdown)

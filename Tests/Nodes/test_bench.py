@@ -11,7 +11,7 @@ from harness.nodes import Cluster, free_ports
 class Messenger(unittest.TestCase):
     def test_users_type_write_and_mark_over_tls(self) -> None:
         gateway = {"messagesPerSecond": 0, "goawayPerSecondMaximum": 0}
-        with Cluster(3, required=[], gateway=gateway) as cluster:
+        with Cluster(3, has_certificate=True, gateway=gateway) as cluster:
             cluster.start()
             load = "messenger direct_tls --connections 60 --rate 20 --seconds 1 --warm-up 0"
             result = cluster.run("chatbench", "--json", *load.split())

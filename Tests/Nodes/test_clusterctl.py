@@ -22,16 +22,12 @@ def clusterctl(*words: object, **variables: object) -> subprocess.CompletedProce
 
 
 class WithoutFile(unittest.TestCase):
-    """The steps share three nodes whose admin ports require TLS."""
+    """The steps share three nodes."""
 
     def setUp(self) -> None:
-        self.cluster = self.enterContext(Cluster(3, required=["admin"], shards=2))
+        self.cluster = self.enterContext(Cluster(3, shards=2))
         self.addresses = [f"127.0.0.1:{node['adminPort']}" for node in self.cluster.nodes]
-        self.variables = {
-            "ADDRESS": self.addresses[1],
-            "TOKEN": self.cluster.token + "\n",
-            "AUTHORITY": self.cluster.folder / "ca.pem",
-        }
+        self.variables = {"ADDRESS": self.addresses[1], "TOKEN": self.cluster.token + "\n"}
 
     def result(self, *words: object, **variables: object) -> Any:
         done = clusterctl(*words, "--json", **self.variables | variables)
@@ -50,8 +46,8 @@ class WithoutFile(unittest.TestCase):
         self.cluster.launch()
         self.status_waits_for_the_first_answer_and_finds_all_nodes()
         self.flags_and_the_file_win_over_variables()
-        self.wrong_tokens_and_certificates_are_refused()
-        self.the_client_port_and_plain_text_get_advice()
+        self.wrong_tokens_are_refused()
+        self.the_client_port_gets_advice()
         self.any_address_of_a_list_or_a_name_will_do()
 
     def status_waits_for_the_first_answer_and_finds_all_nodes(self) -> None:
@@ -67,30 +63,25 @@ class WithoutFile(unittest.TestCase):
         self.assertEqual((note.returncode, "purgeDelaySeconds" in note.stderr), (0, True))
 
     def flags_and_the_file_win_over_variables(self) -> None:
-        wrong = {"ADDRESS": "127.0.0.1:0", "TOKEN": "wrong", "AUTHORITY": "missing.pem"}
+        wrong = {"ADDRESS": "127.0.0.1:0", "TOKEN": "wrong"}
         token = self.cluster.folder / "token"
         token.write_text(f"\ufeff{self.cluster.token}\r\n")
         token.chmod(0o444)
         address, file = ["--address", self.addresses[0]], self.cluster.folder / "cluster.json5"
-        flags = ["--token-file", token, "--authority", self.variables["AUTHORITY"]]
+        flags = ["--token-file", token]
         for words in address + flags, ["--config", file], ["--config", file, *address]:
             self.assertEqual(len(self.result("status", *words, **wrong)["nodes"]), 3)
         self.result("version", **wrong)
 
-    def wrong_tokens_and_certificates_are_refused(self) -> None:
+    def wrong_tokens_are_refused(self) -> None:
         token = self.cluster.token
         self.assertEqual(self.error(1, "status", TOKEN=token[::-1])["code"], "unauthenticated")
         self.assertIn("ROOKERY_TOKEN must", self.error(2, "status", TOKEN=token[1:])["message"])
         self.assertIn("token is missing", self.error(2, "status", TOKEN="")["message"])
-        self.cluster.make_certificate("other")
-        error = self.error(3, "status", AUTHORITY=self.cluster.folder / "other.pem")
-        self.assertIn("certificate", error["message"])
 
-    def the_client_port_and_plain_text_get_advice(self) -> None:
+    def the_client_port_gets_advice(self) -> None:
         client = f"127.0.0.1:{self.cluster.nodes[0]['clientPort']}"
         self.assertIn("not its admin port", self.error(1, "status", ADDRESS=client)["message"])
-        for words in ["status"], ["node", "ready"]:
-            self.assertIn("--authority", self.error(1, *words, AUTHORITY="")["message"])
 
     def any_address_of_a_list_or_a_name_will_do(self) -> None:
         self.cluster.kill(0)

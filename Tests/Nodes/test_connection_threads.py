@@ -50,7 +50,7 @@ class ConnectionThreads(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cluster = Cluster(3, required=[], gateway={"messagesPerSecond": 0})
+        cluster = Cluster(3, has_certificate=True, gateway={"messagesPerSecond": 0})
         cls.cluster = cls.enterClassContext(cluster)
         for node in range(3):
             cluster.start_node(node, "--connection-threads", "3", "--test-hand-over")

@@ -1,4 +1,4 @@
-"""TLS on all four ports."""
+"""TLS with certificates, as apps, browsers and Prometheus use it."""
 
 import shutil
 import ssl
@@ -17,8 +17,8 @@ def check(cluster):
 
 @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
 class TLS(unittest.TestCase):
-    def test_ports_that_require_tls_speak_it_and_refuse_plain_text(self):
-        with Cluster(3, "localhost", required=PORTS) as cluster:
+    def test_all_ports_speak_tls(self):
+        with Cluster(3, "localhost", has_certificate=True) as cluster:
             cluster.start()
             anna = User(cluster, "anna")
             anna.post("é" * 90_000)
@@ -29,27 +29,33 @@ class TLS(unittest.TestCase):
             self.assertGreaterEqual(len(session.recv(100)), 40)
             for port in PORTS:
                 self.assertEqual(cluster.connect(port).version(), "TLSv1.3")
-                plain = cluster.connect(port, is_plain=True)
-                speaks_http = port in ["client", "admin"]
-                plain.sendall(HEALTH if speaks_http else CONNECT)
-                self.assertRegex(read_all(plain), b"requires TLS" if speaks_http else b"^$")
 
-    def test_other_ports_speak_both(self):
-        with Cluster(required=[]) as cluster:
+    def test_loopback_may_use_plain_text_whatever_an_earlier_file_requires(self):
+        with Cluster(has_certificate=True) as cluster:
+            cluster.settings["tls"]["required"] = PORTS
+            cluster.save()
+            checked = check(cluster)
+            self.assertEqual(checked.returncode, 0)
+            self.assertRegex(checked.stderr, "warning: .*required")
             cluster.start()
-            for is_plain in [True, False]:
-                connection = cluster.connect("client", is_plain=is_plain)
-                connection.sendall(HEALTH)
-                self.assertIn(b"alive", read_all(connection))
+            for port, request, answer in [
+                ("client", b"GET /v1/chats HTTP/1.0\r\n\r\n", b"unauthenticated"),
+                ("admin", HEALTH, b"alive"),
+                ("coordination", b"ruok", b"imok"),
+            ]:
+                for is_plain in [True, False]:
+                    connection = cluster.connect(port, is_plain=is_plain)
+                    connection.sendall(request)
+                    self.assertIn(answer, read_all(connection))
 
     def test_a_refusal_waits_for_the_handshake(self):
-        with Cluster(required=[], gateway={"connectionsMaximum": 1}) as cluster:
+        with Cluster(has_certificate=True, gateway={"connectionsMaximum": 1}) as cluster:
             cluster.start()
             cluster.connect("client")
             self.assertIn(b"overloaded", read_all(cluster.connect("client")))
 
     def test_a_certificate_is_replaced_while_users_write(self):
-        with Cluster(3, required=PORTS, gateway={"messagesPerSecond": 0}) as cluster:
+        with Cluster(3, has_certificate=True, gateway={"messagesPerSecond": 0}) as cluster:
             cluster.start()
             users = [User(cluster, f"user{node}", node) for node in range(3)]
 
@@ -66,24 +72,13 @@ class TLS(unittest.TestCase):
             for user in users:
                 user.post("and here")
 
-    def test_nodes_and_clusterctl_refuse_a_certificate_of_another_host(self):
-        with Cluster(2, required=PORTS) as cluster:
+    def test_nodes_and_clusterctl_do_not_depend_on_the_certificate(self):
+        with Cluster(2, has_certificate=True) as cluster:
             cluster.replace_certificate("other", hosts="DNS:other.example")
-            cluster.launch()
-            for _ in cluster.until_logged("mismatch"):
-                self.assertNotEqual(cluster.run("clusterctl", "status").returncode, 0)
-            self.assertIn("mismatch", cluster.run("clusterctl", "status").stderr)
-
-    def test_status_warns_of_log_ins_in_plain_text(self):
-        for required in [[], ["client"]]:
-            with Cluster(required=required) as cluster:
-                cluster.nodes[0]["bindHost"] = "0.0.0.0"
-                cluster.save()
-                warns = "plain text" in cluster.run("clusterctl", "status").stderr
-                self.assertEqual(warns, not required)
+            cluster.start()
 
     def test_unusable_files_stop_the_start(self):
-        with Cluster(required=[]) as cluster:
+        with Cluster(has_certificate=True) as cluster:
             for key, cause in [
                 ("missing", "No such file"), ("ca.key", "is not the key of"), ("ca.pem", "in PEM")
             ]:
@@ -93,20 +88,18 @@ class TLS(unittest.TestCase):
                 self.assertEqual(start.returncode, 78)
                 self.assertIn(cause, start.stderr)
 
-    def test_a_renewal_that_somebody_would_refuse_is_not_taken(self):
-        for required, checker in [(["admin"], "clusterctl refuses"), ([], "clients refuse")]:
-            with Cluster(required=required) as cluster:
-                cluster.start()
-                cluster.replace_certificate("other", hosts="DNS:other.example")
-                for _ in cluster.until_logged(f"a restart would fail: {checker}"):
-                    pass
-                self.assertRegex(cluster.log(), "old certificates stay in use: .* mismatch")
-                shown = cluster.connect("client").getpeercert()
-                self.assertEqual(shown["subject"][0][0][1], "first")
-                self.assertEqual(check(cluster).returncode, 1 if required else 0)
+    def test_a_renewal_that_clients_would_refuse_is_not_taken(self):
+        with Cluster(has_certificate=True) as cluster:
+            cluster.start()
+            cluster.replace_certificate("other", hosts="DNS:other.example")
+            cluster.await_line("a restart would fail: clients refuse")
+            self.assertRegex(cluster.log(), "old certificates stay in use: .* mismatch")
+            shown = cluster.connect("client").getpeercert()
+            self.assertEqual(shown["subject"][0][0][1], "first")
+            self.assertEqual(check(cluster).returncode, 0)
 
     def test_files_work_however_they_were_saved(self):
-        with Cluster(required=["admin", "peer"]) as cluster:
+        with Cluster(has_certificate=True) as cluster:
             texts = {name: (cluster.folder / name).read_text() for name in FILES}
             for encoding, end in [
                 ("utf-8-sig", "\r\n"), ("utf-16-be", "\r"), ("utf-8", " "), ("utf-16", " \r\n\t")
@@ -121,7 +114,7 @@ class TLS(unittest.TestCase):
             cluster.start()
 
     def test_the_check_names_what_is_wrong_with_a_file(self):
-        with Cluster(required=[]) as cluster:
+        with Cluster(has_certificate=True) as cluster:
             pem, key = cluster.folder / "node.pem", cluster.folder / "node.key"
             text = pem.read_text()
             lock = ["openssl", "pkey", "-in", key, "-aes256", "-passout", "pass:word"]
@@ -142,7 +135,7 @@ class TLS(unittest.TestCase):
             self.assertRegex(checked.stderr, "warning: .*node.key")
 
     def test_an_intermediate_alone_is_an_authority(self):
-        with Cluster(required=["admin"]) as cluster:
+        with Cluster(has_certificate=True) as cluster:
             cluster.make_certificate("middle", "-CA ca.pem -CAkey ca.key")
             cluster.make_certificate(
                 "node", "-CA middle.pem -CAkey middle.key -addext subjectAltName=IP:127.0.0.1"
@@ -150,9 +143,14 @@ class TLS(unittest.TestCase):
             cluster.settings["tls"]["authority"] = "middle.pem"
             cluster.save()
             cluster.start()
+            # Only the authority tells the node that clients would refuse this renewal.
+            cluster.make_certificate("stranger", "-addext subjectAltName=IP:127.0.0.1")
+            for ending in ["key", "pem"]:
+                (cluster.folder / f"stranger.{ending}").replace(cluster.folder / f"node.{ending}")
+            cluster.await_line("clients refuse")
 
     def test_a_client_without_forward_secrecy_gets_an_alert(self):
-        with Cluster(required=[]) as cluster:
+        with Cluster(has_certificate=True) as cluster:
             command = (
                 "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=rsa -out node.pem -keyout"
                 " node.key -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1"

@@ -3,22 +3,23 @@
 ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 """
 
-import os
 import pathlib
 import re
 import unittest
 
-from harness import nodes, places
+from harness import places
 from harness.nodes import NEWEST_FORMAT, attempts
-
-LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
-OLD, NEW = pathlib.Path(LAST_RELEASE).resolve(), nodes.PROGRAMS
+from harness.releases import NEW, OLD, Upgrading, needs_last_release
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
+class Cluster(Upgrading, places.Cluster):
+    pass
+
+
+@needs_last_release
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
-        cluster = self.cluster = self.enterContext(places.Cluster([{}] * 3, shards=1))
+        cluster = self.cluster = self.enterContext(Cluster([{}] * 3, shards=1))
         self.enterContext(cluster.showing_its_log())
         cluster.programs = dict.fromkeys(range(3), OLD)
         cluster.start()
@@ -50,8 +51,7 @@ class Upgrade(unittest.TestCase):
         self.install(NEW, 0, 1, 2)
         self.install(OLD, 0)
         self.assert_refused(NEW, "upgrade", "finish", reason=f"n1 is not able to read {newest}")
-        # A node of the previous release does not take this for "finish".
-        self.assert_refused(NEW, "upgrade", "begin", "--node", "1", reason="an earlier version")
+        self.assert_refused(NEW, "upgrade", "begin", "--node", "1", reason="clusterctl of 0.9")
         cluster.order("backup", cluster.folder / "before")
         self.install(NEW, 0)
         self.assertEqual(cluster.order("upgrade", "begin")["format"], earlier)
@@ -71,8 +71,9 @@ class Upgrade(unittest.TestCase):
         for programs, written in (OLD, earlier), (NEW, NEWEST_FORMAT):
             copy = cluster.restored(cluster.folder / "before", [{}], shards=1)
             copy.programs[0] = programs
-            copy.start()
-            self.assertEqual(copy.order("upgrade")["format"], written)
+            copy.launch()
+            copy.order("status", "--wait", 60, programs=programs)
+            self.assertEqual(copy.order("upgrade", programs=programs)["format"], written)
             self.assertEqual(copy.texts(copy.register("anna"), self.chat), self.texts[:4])
 
     def test_a_recovery_of_the_coordination_group_does_not_undo_the_upgrade(self) -> None:

@@ -46,13 +46,14 @@ class UpgradeFromOlder(unittest.TestCase):
             self.cluster.start_node(node)
 
     def await_green(self, programs: pathlib.Path) -> None:
+        """The new `clusterctl` can ask only the new nodes."""
         self.cluster.order("status", "--wait", 120, programs=programs)
 
     def install(self, programs: pathlib.Path, *indices: int) -> None:
         for node in indices:
             self.cluster.stop(node)
             self.start(programs, node)
-            self.await_green(programs)
+            self.await_green(LAST if LAST in self.cluster.programs.values() else programs)
             self.assert_serves(*ALL)
 
     def finish(self, programs: pathlib.Path) -> int:
@@ -174,7 +175,7 @@ class UpgradeFromOlder(unittest.TestCase):
         self.start(NEW, 0)
         self.assert_serves(1, 2)
         self.assert_serves(*ALL)
-        self.await_green(NEW)
+        self.await_green(LAST)
         self.assertEqual({self.format_at(node) for node in ALL}, {LAST_FORMAT})
 
 

@@ -3,25 +3,26 @@
 ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 """
 
-import os
-import pathlib
 import unittest
 
 from harness import nodes, places
 from harness.nodes import attempts
+from harness.releases import OLD, Upgrading, needs_last_release
 
-LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 LOST = 3
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
+class Cluster(Upgrading, places.Cluster):
+    pass
+
+
+@needs_last_release
 class UpgradeWithout(unittest.TestCase):
     def setUp(self) -> None:
-        cluster = self.cluster = self.enterContext(places.Cluster([{}] * 4, shards=2))
-        old = pathlib.Path(LAST_RELEASE).resolve()
-        cluster.programs = dict.fromkeys(range(4), old)
+        cluster = self.cluster = self.enterContext(Cluster([{}] * 4, shards=2))
+        cluster.programs = dict.fromkeys(range(4), OLD)
         cluster.launch()
-        cluster.order("status", "--wait", 90, programs=old)
+        cluster.order("status", "--wait", 90)
         self.anna = cluster.register("anna")
         self.chats = [cluster.create(self.anna) for _ in range(8)]
         self.texts: list[str] = []

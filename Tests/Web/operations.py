@@ -8,6 +8,7 @@ import functools
 import json
 import mmap
 import os
+import pathlib
 import selectors
 import shutil
 import signal
@@ -420,7 +421,7 @@ class Problems(OperatorCheck):
         self.sees_end("disk_full")
 
     def test_memory_is_short_and_a_certificate_is_old(self):
-        cluster = self.start(required=["admin"])
+        cluster = self.start(has_certificate=True)
         self.assertFalse(any(self.places("certificate_ends") + self.places("memory_full_soon")))
         cluster.machines[0].memory_bytes = 16 << 20
         cluster.replace_certificate("short", "IP:127.0.0.1 -days 13")
@@ -554,9 +555,12 @@ class Problems(OperatorCheck):
         cluster = self.create(3)
         for node in range(3):
             cluster.start_node(node, program=os.path.abspath(f"{LAST_RELEASE}/chatnode"))
-        cluster.start()
+        # The new `clusterctl` cannot ask the earlier nodes.
+        earlier = pathlib.Path(LAST_RELEASE).resolve()
+        cluster.order("status", "--wait", 60, programs=earlier)
         cluster.kill(0)
-        cluster.start()
+        cluster.launch()
+        cluster.order("status", "--wait", 60, programs=earlier)
         self.page = self.open()
         expect(self.page.locator("#problems")).to_contain_text("3 of 3 nodes ready")
         self.assertNotRegex(cluster.log(), "(nonsense|malformed).*: (request|reply)")

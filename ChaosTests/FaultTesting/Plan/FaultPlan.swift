@@ -139,7 +139,7 @@ public struct FaultPlan: Sendable {
     /// What a simulated run must count at least, by the names in `Tally`. Only for lookups: its
     /// order is random.
     public var expects: [String: Int] = [:]
-    /// Whether all ports need TLS.
+    /// Whether all clients connect with TLS.
     public var usesTLS = false
     /// How long a client may wait while a majority is unharmed.
     public var pauseSecondsMaximum: Int64 = 10

@@ -371,7 +371,7 @@ public struct PlanKey: Sendable {
             drawn: .sometimes()),
         PlanKey(
             "tls", .flag(\.usesTLS),
-            "only in chaos: all ports require TLS. It needs the program `openssl`",
+            "only in chaos: all clients connect with TLS. It needs the program `openssl`",
             drawn: .never),
         PlanKey(
             "brokenLink", .flag(\.hasBrokenLink), "the first two nodes never reach each other",

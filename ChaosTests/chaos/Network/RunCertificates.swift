@@ -3,7 +3,7 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// The key `tls`: all ports of all nodes require TLS, with certificates from the run's own
+/// The key `tls`: all clients connect with TLS, and the nodes show certificates from the run's own
 /// authority.
 final class RunCertificates: RunPart {
     static let nemeses = [
@@ -63,8 +63,7 @@ final class RunCertificates: RunPart {
         configuration.sections.append(
             """
             tls: { certificate: "tls/\(node).pem", key: "tls/\(node).key",
-                     authority: "tls/authority.pem",
-                     required: ["client", "admin", "coordination", "peer"] }
+                     authority: "tls/authority.pem" }
             """)
     }
 
@@ -133,7 +132,7 @@ final class RunCertificates: RunPart {
         try trust(Bytes(trusted.array + added.certificate.array))
     }
 
-    /// Makes these the authorities of the nodes, of `clusterctl` and of the run's clients.
+    /// Makes these the authorities of the nodes and of the run's clients.
     private func trust(_ certificates: Bytes) throws(ChaosFailure) {
         trusted = certificates
         try write(certificates, to: "authority.pem")

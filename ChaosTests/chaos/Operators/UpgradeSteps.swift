@@ -73,9 +73,14 @@ final class UpgradeSteps: RunPart {
     private func install(_ programs: Folder, _ version: String, on node: NodeID, _ acting: Operator)
         throws(ChaosFailure) -> Bool
     {
-        // As with a real package, installing replaces `clusterctl` too, and restarts nothing.
-        (run[node].programs, run.operatorsPrograms) = (programs, programs)
+        // The new `clusterctl` cannot ask earlier nodes, so the operator keeps the earlier one
+        // until the last node has restarted.
+        run[node].programs = programs
+        if programs != run.options.programs { run.operatorsPrograms = programs }
         guard try acting.restart(node) else { return false }
+        if run.machines.allSatisfy({ !$0.isWanted || $0.programs == programs }) {
+            run.operatorsPrograms = programs
+        }
         var health: NodeHealth?
         _ = try run.turns.holds(within: Operator.timeout) {
             health = acting.readyStatus(of: node)?.health

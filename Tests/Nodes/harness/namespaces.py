@@ -12,8 +12,13 @@ import contextlib
 import ctypes
 import enum
 import os
+import shutil
 import subprocess
 from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from .chatting import ChatCluster
 
 TOOLS = ["ip", "nft", "nsenter", "setpriv"]
 CLONE_NEWNET = 0x40000000
@@ -39,11 +44,40 @@ RULES = {
 }
 
 
-def enter_new_namespace() -> str:
-    """Moves this thread, and returns a path that names the namespace until the process ends."""
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+def system_call(name: str, *arguments: int) -> None:
+    if getattr(ctypes.CDLL(None, use_errno=True), name)(*arguments) != 0:
         code = ctypes.get_errno()
         raise OSError(code, os.strerror(code))
+
+
+@contextlib.contextmanager
+def inside(namespace: str = "/proc/thread-self/ns/net") -> Iterator[None]:
+    """Moves this thread there, and back at the end. Sockets stay where they were made."""
+    with open("/proc/thread-self/ns/net") as here, open(namespace) as there:
+        system_call("setns", there.fileno(), CLONE_NEWNET)
+        try:
+            yield
+        finally:
+            system_call("setns", here.fileno(), CLONE_NEWNET)
+
+
+def obstacle() -> str | None:
+    """Why this machine cannot have a `Network`."""
+    if os.geteuid() != 0:
+        return "needs root"
+    if missing := [tool for tool in TOOLS if not shutil.which(tool)]:
+        return f"needs {', '.join(missing)}"
+    try:
+        with inside():
+            system_call("unshare", CLONE_NEWNET)
+    except PermissionError:
+        return "needs the right to create network namespaces"
+    return None
+
+
+def enter_new_namespace() -> str:
+    """Moves this thread, and returns a path that names the namespace until the process ends."""
+    system_call("unshare", CLONE_NEWNET)
     return f"/proc/{os.getpid()}/fd/{os.open('/proc/thread-self/ns/net', os.O_RDONLY)}"
 
 
@@ -66,9 +100,9 @@ def nft(namespace: str, *lines: str) -> None:
 
 
 class Network:
-    """Moves the calling thread into the clients' namespace for good. Start threads afterwards.
+    """Moves the calling thread into the clients' namespace. Start threads afterwards.
 
-    Hosts count from 0. Raises PermissionError if this process may not create namespaces.
+    Hosts count from 0. Ask `obstacle` first. To move the thread back later, create it `inside()`.
     """
 
     def __init__(self, size: int) -> None:
@@ -123,3 +157,21 @@ class Network:
         nft(self.hosts[host], *rules)
         yield
         nft(self.hosts[host], "flush table ip faults")
+
+
+class NamespaceCluster(ChatCluster):
+    """Each node runs on a host of its own."""
+
+    def __init__(self, network: Network, **sections: Any) -> None:
+        self.network = network
+        super().__init__(len(network.hosts), **sections)
+        for host, node in enumerate(self.nodes):
+            node |= {"host": host_address(host), "adminHost": host_address(host)}
+        self.save()
+
+    def node_command(self, node: int, *options: str, program: str = "chatnode") -> list[str | Path]:
+        command = super().node_command(node, *options, program=program)
+        return [*self.network.command_prefix(node), *command]
+
+    def address(self, port: str, node: int = 0) -> tuple[str, int]:
+        return host_address(node), self.nodes[node][f"{port}Port"]

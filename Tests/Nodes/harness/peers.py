@@ -4,6 +4,7 @@ import contextlib
 import hmac
 import select
 import socket
+import ssl
 import struct
 import threading
 
@@ -72,9 +73,10 @@ def prove(connection, hello, secret):
 
 
 class Recorder(contextlib.AbstractContextManager):
-    """Passes connections on to `target`. `streams` has what each dialer has sent."""
+    """Passes connections on to `target`. `streams` has what each dialer has sent, decrypted."""
 
-    def __init__(self, target):
+    def __init__(self, target, keys):
+        self.keys = keys
         self.target, self.streams, self.has_connection = target, [], threading.Event()
         self.server = socket.create_server((target[0], 0))
         self.port = self.server.getsockname()[1]
@@ -95,8 +97,25 @@ class Recorder(contextlib.AbstractContextManager):
         stream = bytearray()
         self.streams.append(stream)
         # The dialer sees a broken connection and dials again.
-        with dialer, contextlib.suppress(OSError), socket.create_connection(self.target) as acceptor:
-            while data := (source := select.select([dialer, acceptor], [], [])[0][0]).recv(65536):
-                if source is dialer:
-                    stream += data
-                (acceptor if source is dialer else dialer).sendall(data)
+        with contextlib.suppress(OSError), self.keys.accept(dialer) as dialer:
+            with self.keys.connect(self.target) as acceptor:
+                while True:
+                    for source in select.select([dialer, acceptor], [], [])[0]:
+                        data = read_ready(source)
+                        if source is dialer:
+                            stream += data
+                        (acceptor if source is dialer else dialer).sendall(data)
+
+
+def read_ready(connection):
+    """Empty if only a part of a TLS record has come, or a record without data."""
+    connection.setblocking(False)
+    try:
+        data = connection.recv(65536)
+    except ssl.SSLWantReadError:
+        return b""
+    finally:
+        connection.setblocking(True)
+    if not data:
+        raise ConnectionResetError
+    return data

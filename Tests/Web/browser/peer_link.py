@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 
-from harness import peers, places
+from harness import keyed, peers, places
 
 from .proxy import LOOP, Proxy
 
@@ -12,7 +12,8 @@ class PeerLink(Proxy):
     """Stands between n1, which dials, and `node`. Create it before n1 starts."""
 
     def __init__(self, cluster: places.Cluster, node: int) -> None:
-        super().__init__(cluster.nodes[node]["peerPort"])
+        keys = keyed.Keys(cluster, "cluster")
+        super().__init__(cluster.nodes[node]["peerPort"], keys.server, keys.client)
         # Old and new bytes in the frames, of equal length.
         self.replacement: tuple[bytes, bytes] | None = None
         nodes = list(cluster.nodes)

@@ -23,12 +23,13 @@ def response(status, content_type="text/plain", body=b""):
 
 
 class Proxy:
-    def __init__(self, node_port):
-        self.node_port = node_port
+    def __init__(self, node_port, accepting=None, dialing=None):
+        """`accepting` and `dialing` are the TLS contexts of its two sides."""
+        self.node_port, self.dialing = node_port, dialing
         self.connections = {}
         self.sockets = set()
         self.repair()
-        self.server = run(asyncio.start_server(self._serve, "127.0.0.1", 0))
+        self.server = run(asyncio.start_server(self._serve, "127.0.0.1", 0, ssl=accepting))
         self.origin = f"http://127.0.0.1:{self.server.sockets[0].getsockname()[1]}"
         self.url = self.origin + PREFIX
 
@@ -95,7 +96,9 @@ class Proxy:
     async def _forward(self, head, reader, writer):
         # The TCP handshake takes a round trip, and the request half of one.
         await asyncio.sleep(3 * self.delay_seconds)
-        node_reader, node_writer = await asyncio.open_connection("127.0.0.1", self.node_port)
+        node_reader, node_writer = await asyncio.open_connection(
+            "127.0.0.1", self.node_port, ssl=self.dialing
+        )
         node_writer.write(head.encode())
         await asyncio.gather(
             self._pipe(reader, node_writer, is_answer=False),

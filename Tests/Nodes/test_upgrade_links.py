@@ -1,0 +1,214 @@
+"""A cluster of the previous release changes to pre-shared keys and to `trustedNetworks`.
+
+ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
+"""
+
+import itertools
+import shutil
+import signal
+import time
+import unittest
+from typing import Any
+
+from harness import namespaces, places
+from harness.nodes import NEWEST_FORMAT, attempts
+from harness.releases import NEW, OLD, Upgrading, needs_last_release
+from harness.steady_load import Hook, Load
+from harness.taps import Tap
+
+NODES = range(3)
+CLIENTS_COUNT = 4
+# Each pair of nodes has one connection for consensus and one for bulk data.
+CHANNELS_COUNT = 2
+# Longer than the defaults, so that a busy machine causes no election.
+TIMEOUTS = {
+    "electionTimeoutMillisecondsMinimum": 2000,
+    "electionTimeoutMillisecondsMaximum": 3000,
+    "quorumTimeoutMilliseconds": 2500,
+}
+OBSTACLE = namespaces.obstacle()
+
+
+class TappedCluster(Upgrading, places.Cluster):
+    """Each node reaches each other one through a tap of its own."""
+
+    def __init__(self, kind: str, **sections: Any) -> None:
+        has_certificate = kind == "certificate"
+        super().__init__([{}] * 3, has_certificate=has_certificate, shards=1, **sections)
+        if has_certificate:
+            self.settings["tls"]["required"] = ["peer"]
+            self.save()
+        self.taps = {
+            (dialer, acceptor): self.enter_context(Tap(self.address("peer", acceptor)))
+            for dialer, acceptor in itertools.permutations(NODES, 2)
+        }
+        for dialer in NODES:
+            nodes = [dict(node) for node in self.nodes]
+            for acceptor in set(NODES) - {dialer}:
+                nodes[acceptor]["peerPort"] = self.taps[dialer, acceptor].port
+            self.give_settings(dialer, self.settings | {"nodes": nodes})
+        self.programs = dict.fromkeys(NODES, OLD)
+
+    def open_kinds(self) -> list[str]:
+        return [kind for tap in self.taps.values() for kind in tap.open_kinds()]
+
+    def await_links(self, kind: str, count: int) -> None:
+        for _ in attempts(f"{count} links, all {kind}"):
+            if self.open_kinds() == [kind] * count:
+                return
+
+    def await_preferred_leaders(self) -> None:
+        for _ in attempts("the preferred leaders"):
+            groups = self.control("groups")
+            if groups and all(group.get("leader") == group["preferred"] for group in groups):
+                return
+
+    def upgrade(self, node: int) -> None:
+        self.stop(node, seconds=120)
+        self.programs[node] = NEW
+        self.start_node(node)
+        self.await_ready(*NODES)
+
+    def finish(self, *options: str) -> None:
+        """Asks again while the cluster has not yet noticed a new program or a dead node."""
+        for _ in attempts("the end of the upgrade"):
+            if self.run("clusterctl", "upgrade", "finish", *options).returncode == 0:
+                return
+
+
+@needs_last_release
+class FromPlainLinks(unittest.TestCase):
+    """Clients write all the time. In the end, `Load` checks that no message is lost."""
+
+    kind = "plain"
+
+    def setUp(self) -> None:
+        hook = self.enterContext(Hook())
+        self.addCleanup(hook.shutdown)
+        cluster = TappedCluster(self.kind, hooks=hook.settings, raft=TIMEOUTS)
+        self.cluster = self.enterContext(cluster)
+        cluster.start()
+        self.load = Load(cluster, hook, CLIENTS_COUNT)
+
+    def await_messages(self) -> None:
+        """Each client gets some more acknowledgements."""
+        goals = [(client, len(client.acknowledged) + 3) for client in self.load.clients]
+        for _ in attempts("more messages"):
+            self.load.await_answers(time.monotonic())
+            if all(len(client.acknowledged) >= goal for client, goal in goals):
+                return
+
+    def upgrade_with_a_relayed_link(self) -> int:
+        """n2 relays the link from n1 to n3, which is still old. Returns the count of links."""
+        cluster = self.cluster
+        for node in 0, 1:
+            cluster.upgrade(node)
+            self.await_messages()
+        cluster.taps[0, 2].cut()
+        # Each relayed connection passes two taps.
+        count = 4 * CHANNELS_COUNT
+        cluster.await_line("n1 connected to n3 through n2")
+        cluster.await_links(self.kind, count)
+        self.await_messages()
+        cluster.upgrade(2)
+        cluster.await_links(self.kind, count)
+        self.await_messages()
+        return count
+
+    def assert_no_election(self, log: str) -> None:
+        """A transfer also ends with a new leader."""
+        self.assertLessEqual(log.count("became leader"), log.count("transferring leadership"), log)
+
+    def test_all_links_get_the_key_without_an_election(self) -> None:
+        cluster = self.cluster
+        with cluster.showing_its_log(), self.load:
+            count = self.upgrade_with_a_relayed_link()
+            cluster.await_preferred_leaders()
+            known = len(cluster.log())
+            cluster.finish()
+            cluster.await_links("keyed", count)
+            self.await_messages()
+            self.assert_no_election(cluster.log()[known:])
+            self.assertEqual(set(cluster.open_kinds()), {"keyed"})
+
+            # A node that starts in the new format never tries an old kind of link.
+            cluster.stop(0, seconds=120)
+            taps = [cluster.taps[0, 1], cluster.taps[0, 2]]
+            counts = [len(tap.passages) for tap in taps]
+            cluster.start_node(0)
+            cluster.await_links("keyed", count)
+            later = [one for tap, old in zip(taps, counts) for one in tap.passages[old:]]
+            self.assertEqual({one.kind for one in later if one.sent}, {"keyed"})
+            cluster.await_ready(*NODES)
+
+    def test_the_node_that_dials_all_others_is_away_at_the_finish(self) -> None:
+        cluster = self.cluster
+        with cluster.showing_its_log(), self.load:
+            count = self.upgrade_with_a_relayed_link()
+            cluster.kill(0)
+            cluster.finish("--without", "1")
+            cluster.await_links("keyed", CHANNELS_COUNT)
+            self.await_messages()
+            cluster.start_node(0)
+            cluster.await_links("keyed", count)
+            cluster.await_ready(*NODES)
+            self.await_messages()
+            self.assertEqual(cluster.order("upgrade", "--node", 1)["format"], NEWEST_FORMAT)
+            self.assertEqual(set(cluster.open_kinds()), {"keyed"})
+
+
+@unittest.skipUnless(shutil.which("openssl"), "needs openssl")
+class FromCertificates(FromPlainLinks):
+    kind = "certificate"
+
+
+class RemoteCluster(Upgrading, namespaces.NamespaceCluster):
+    def plain_status(self) -> int:
+        """Of a call from another machine."""
+        return self.ask("/v1/chats", "wrong", port="client")[0]
+
+
+@needs_last_release
+@unittest.skipIf(OBSTACLE, str(OBSTACLE))
+class OtherMachines(unittest.TestCase):
+    def test_they_are_served_until_the_operator_has_decided_and_finished(self) -> None:
+        self.enterContext(namespaces.inside())
+        cluster = self.enterContext(RemoteCluster(namespaces.Network(1), shards=1))
+        cluster.programs[0] = OLD
+        cluster.start()
+        cluster.stop(0)
+        cluster.programs[0] = NEW
+        cluster.start()
+        self.assertEqual(cluster.plain_status(), 401)
+        cluster.order("status", programs=OLD)
+
+        refused = cluster.run("clusterctl", "upgrade", "finish")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("trustedNetworks", refused.stderr)
+        self.assertEqual(cluster.order("upgrade")["format"], NEWEST_FORMAT - 1)
+
+        cluster.settings["trustedNetworks"] = []
+        cluster.save()
+        cluster.running[0].send_signal(signal.SIGHUP)
+        self.assertEqual(cluster.plain_status(), 401)
+        self.assertEqual(cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
+        for _ in attempts("the refusal"):
+            if cluster.plain_status() == 403:
+                break
+        earlier = cluster.run(OLD / "clusterctl", "status")
+        self.assertNotEqual(earlier.returncode, 0)
+        self.assertIn("trustedNetworks", earlier.stdout + earlier.stderr)
+
+        # The rule holds from the first connection of a new process on.
+        cluster.kill(0)
+        cluster.start_node(0)
+        for _ in attempts("an open port"):
+            try:
+                self.assertEqual(cluster.plain_status(), 403)
+                break
+            except ConnectionRefusedError:
+                continue
+
+
+if __name__ == "__main__":
+    unittest.main()
