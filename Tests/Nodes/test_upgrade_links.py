@@ -131,15 +131,21 @@ class FromPlainLinks(unittest.TestCase):
             self.assert_no_election(cluster.log()[known:])
             self.assertEqual(set(cluster.open_kinds()), {"keyed"})
 
-            # A node that starts in the new format never tries an old kind of link.
-            cluster.stop(0, seconds=120)
-            taps = [cluster.taps[0, 1], cluster.taps[0, 2]]
-            counts = [len(tap.passages) for tap in taps]
-            cluster.start_node(0)
-            cluster.await_links("keyed", count)
-            later = [one for tap, old in zip(taps, counts) for one in tap.passages[old:]]
-            self.assertEqual({one.kind for one in later if one.sent}, {"keyed"})
-            cluster.await_ready(*NODES)
+            for has_disk in True, False:
+                self.assert_restarts_with_the_key(has_disk, count)
+
+    def assert_restarts_with_the_key(self, has_disk: bool, count: int) -> None:
+        """Without its disk, n1 reads a log that begins in the earlier format."""
+        cluster = self.cluster
+        cluster.stop(0, seconds=120)
+        if not has_disk:
+            shutil.rmtree(cluster.data(0))
+        counts = {tap: len(tap.passages) for tap in cluster.taps.values()}
+        cluster.start_node(0)
+        cluster.await_ready(*NODES)
+        cluster.await_links("keyed", count)
+        later = [one for tap, old in counts.items() for one in tap.passages[old:]]
+        self.assertEqual({one.kind for one in later if one.sent}, {"keyed"})
 
     def test_the_node_that_dials_all_others_is_away_at_the_finish(self) -> None:
         cluster = self.cluster

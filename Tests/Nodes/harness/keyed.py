@@ -22,7 +22,9 @@ ServerCallback = ctypes.CFUNCTYPE(SIZE, POINTER, ctypes.c_char_p, POINTER, SIZE)
 
 def key(cluster: Cluster, identity: str) -> bytes:
     """The identities are the names of the secrets `cluster` and `admin`."""
-    secret = bytes.fromhex((cluster.secrets / identity).read_text())
+    digits = (cluster.secrets / identity).read_text().strip()
+    # The admin token counts as the text that a request has.
+    secret = digits.encode() if identity == "admin" else bytes.fromhex(digits)
     return hmac.digest(secret, b"rookery tls 1", "sha256")
 
 
