@@ -90,10 +90,10 @@ class Cluster(contextlib.ExitStack):
     """Nodes that start and stop one by one, as their operator sees them.
 
     Methods count nodes from 0, so node 0 is n1. `sections` go into the configuration file. With
-    `required`, a list of ports, the cluster has certificates. A given `folder` stays at the end.
+    `has_certificate`, users and `ask` connect with TLS. A given `folder` stays at the end.
     """
 
-    def __init__(self, size=1, host="127.0.0.1", required=None, folder=None, **sections):
+    def __init__(self, size=1, host="127.0.0.1", has_certificate=False, folder=None, **sections):
         super().__init__()
         self.folder = folder or pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.host, self.tls = host, None
@@ -111,11 +111,11 @@ class Cluster(contextlib.ExitStack):
         # The file keeps the first nodes, however many join.
         self.settings["nodes"] = list(self.nodes)
         self.settings |= {"accounts": {"passwordHashCost": 1}} | sections
-        if required is not None:
+        if has_certificate:
             self.make_certificate("ca")
             self.replace_certificate("first")
             files = {"certificate": "node.pem", "key": "node.key", "authority": "ca.pem"}
-            self.settings["tls"] = files | {"required": required}
+            self.settings["tls"] = files
             self.tls = ssl.create_default_context(cafile=self.folder / "ca.pem")
         self.save()
         self.run("clusterctl", "secrets", "create").check_returncode()
