@@ -6,7 +6,7 @@ set -euo pipefail
 folder="$1" mirror="$2"
 root="$folder/root"
 packages=systemd-sysv,udev,dbus,iproute2,ifupdown,nftables,chrony,curl,ca-certificates,kmod
-packages+=,e2fsprogs,initramfs-tools,linux-image-cloud-amd64,qemu-guest-agent
+packages+=,e2fsprogs,initramfs-tools,linux-image-cloud-amd64,qemu-guest-agent,openssh-server
 
 mkdir --parents "$root/etc/initramfs-tools/conf.d"
 trap 'rm --recursive --force --one-file-system "$root"' EXIT
@@ -24,14 +24,22 @@ echo '127.0.0.1 localhost guest' >etc/hosts
 truncate --size 0 etc/apt/sources.list etc/resolv.conf etc/machine-id
 find var/lib/apt/lists var/cache/apt -type f -delete
 
-# The table under "Firewall" in deployment.md.
+# All guests have the same keys, so root on each may log in to the others.
+install --directory --mode 700 root/.ssh
+chroot . ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519
+cp root/.ssh/{id_ed25519.pub,authorized_keys}
+echo "10.0.0.* $(<etc/ssh/ssh_host_ed25519_key.pub)" >etc/ssh/ssh_known_hosts
+# The default exchange of keys takes seconds in an emulator.
+echo KexAlgorithms curve25519-sha256 >etc/ssh/ssh_config.d/emulator.conf
+
+# The table under "Firewall" in deployment.md, and SSH.
 cat >etc/nftables.conf <<'END'
 table inet firewall {
     chain input {
         type filter hook input priority 0; policy drop;
         iifname lo accept
         ct state established,related accept
-        tcp dport 8081 accept
+        tcp dport { 22, 8081 } accept
         ip saddr 10.0.0.1-10.0.0.3 tcp dport { 7081, 9081 } accept
     }
 }

@@ -67,5 +67,8 @@ configs:
           { id: 3, host: "n3", bindHost: "0.0.0.0", adminHost: "n3", peerPort: 7083,
             clientPort: 8083, adminPort: 9083, clientURL: "http://127.0.0.1:8083" },
         ],
-        accounts: { directory: true, strict: true },
+        // Docker passes connections on from an address of its own private network. The ports are
+        // published only on loopback, so no other machine comes that way.
+        trustedNetworks: ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"],
+        accounts: { directory: true, openRegistration: true },
       }

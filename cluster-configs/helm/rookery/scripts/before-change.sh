@@ -1,20 +1,8 @@
-# shellcheck shell=bash disable=SC2154 # common.sh sets file, peers and zones.
-# The hook before an installation, an upgrade or a rollback. If it fails, Helm changes no pod.
+# shellcheck shell=bash disable=SC2154 # common.sh sets peers and zones.
+# The hook that asks the running cluster before an upgrade or a rollback, after check-values.sh. If
+# it fails, Helm changes no pod. It may run in the previous release's image, so it writes no file.
 
 seconds_left() { echo $((SECONDS < WAIT_SECONDS ? WAIT_SECONDS - SECONDS : 1)); }
-
-# Fails if clusterctl refuses the address $1 or the bucket's values. It checks them before the
-# credentials, and gets none here. So it sends no request, and an outage blocks no upgrade.
-check_bucket() {
-    local answer status=0
-    answer="$(
-        unset AWS_ACCESS_KEY_ID AWS_WEB_IDENTITY_TOKEN_FILE
-        [[ -z "${AWS_ROLE_ARN:-}" ]] || export AWS_WEB_IDENTITY_TOKEN_FILE=/dev/null
-        clusterctl backups "$1" 2>&1
-    )" || status=$?
-    [[ "$status" != 2 || "$answer" == *"set AWS_ACCESS_KEY_ID"* ]] ||
-        fail "Jobs could not use the bucket with these values:"$'\n'"$answer"
-}
 
 # Fails if the surplus nodes take a zone with them, and fewer zones than replicas remain.
 check_zones() {
@@ -42,23 +30,10 @@ $replicas replicas. No node was removed. Move a remaining pod there first, or up
 allowZoneLoss=true."
 }
 
-write_initial_file "" ""
-findings="$(clusterctl config check "$file" 2>&1)" ||
-    fail "Nodes would not start with these settings and secrets:"$'\n'"$findings"
-# The check only warns of a missing file.
-[[ "$findings" != *"does not exist"* ]] ||
-    fail "The Secret \"$SECRET\" is missing, or lacks a file:"$'\n'"$findings"
-[[ -z "$TO" ]] || check_bucket "$TO"
-[[ -z "$RESTORE" ]] || check_bucket "$RESTORE"
-
-# This also shows that DNS works, on which the next test relies.
-getent ahosts "kubernetes.default.svc.$CLUSTER_DOMAIN" >/dev/null ||
-    fail "No name ends in svc.$CLUSTER_DOMAIN. Set clusterDomain to the domain of your Kubernetes."
 if ! getent ahosts "$DOMAIN" >/dev/null; then
     echo "no pod runs"
     exit 0
 fi
-[[ -z "$RESTORE" ]] || fail "Pods of this release run. A restore needs a new release."
 
 # Without the node list, surplus pods could be stopped while replica groups still need them.
 until read_roster; do

@@ -38,6 +38,10 @@ cluster={{ include "rookery.cluster" . }},initialNodes={{ int .Values.initialNod
 {{- $_ := set $gateway "goawayPerSecondMaximum" 0 }}
 {{- end }}
 {{- $_ := set $settings "gateway" $gateway }}
+{{- if not (hasKey $settings "trustedNetworks") }}
+{{- /* Only the pod network reaches the ports: refusals.yaml allows no other Service here. */}}
+{{- $_ := set $settings "trustedNetworks" (ternary (list "0.0.0.0/0" "::/0") (list) .Values.ingress.enabled) }}
+{{- end }}
 {{- $_ := set $settings "cluster" (include "rookery.cluster" .) }}
 {{- $_ := set $settings "stateDirectory" "/var/lib/rookery" }}
 {{- $_ := set $settings "secretDirectory" "/etc/rookery/secrets" }}

@@ -74,12 +74,12 @@ securityContext:
 {{- end }}
 
 {{/*
-A file of the folder "scripts" as the text for "bash -c". Scripts and settings are part of the pod,
+Files of the folder "scripts" as the text for "bash -c". Scripts and settings are part of the pod,
 not of a ConfigMap: the hook runs before one would exist, and a pod keeps what it began with.
 */}}
 {{- define "rookery.script" -}}
 {{- $files := (index . 0).Files }}
-{{- print ($files.Get "scripts/common.sh") ($files.Get (print "scripts/" (index . 1))) }}
+{{- range prepend (rest .) "common.sh" }}{{ $files.Get (print "scripts/" .) }}{{ end }}
 {{- end }}
 
 {{/* Kubernetes expands $(NAME) in a container's command and variables, and reads $$ as $. */}}

@@ -1,4 +1,16 @@
-{{- range $change, $events := dict "check" "pre-install,pre-upgrade" "rollback" "pre-rollback" }}
+{{- /*
+The new image checks the new values. But its clusterctl may be unable to ask the nodes that still
+run, so the image of the pod that restarts last does that. "lookup" finds no pod under "helm template".
+*/}}
+{{- $running := .Values.image }}
+{{- range dig "spec" "containers" list (lookup "v1" "Pod" .Release.Namespace (print .Release.Name "-0")) }}
+{{- if eq .name "node" }}{{ $running = .image }}{{ end }}
+{{- end }}
+{{- $hooks := dict
+  "check" (dict "events" "pre-install,pre-upgrade" "weight" 0 "image" .Values.image "scripts" (list "check-values.sh"))
+  "upgrade" (dict "events" "pre-upgrade" "weight" 1 "image" $running "scripts" (list "before-change.sh"))
+  "rollback" (dict "events" "pre-rollback" "weight" 0 "image" .Values.image "scripts" (list "check-values.sh" "before-change.sh")) }}
+{{- range $change, $hook := $hooks }}
 {{- with $ }}
 ---
 apiVersion: batch/v1
@@ -7,7 +19,8 @@ metadata:
   name: {{ .Release.Name }}-{{ $change }}
   labels: {{- include "rookery.labels" . | nindent 4 }}
   annotations:
-    helm.sh/hook: {{ $events }}
+    helm.sh/hook: {{ $hook.events }}
+    helm.sh/hook-weight: {{ quote $hook.weight }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
@@ -21,8 +34,8 @@ spec:
       restartPolicy: Never
       containers:
         - name: check
-          {{- include "rookery.container" . | nindent 10 }}
-          {{- include "rookery.command" (list . "before-change.sh") | nindent 10 }}
+          {{- include "rookery.container" (dict "Values" (dict "image" $hook.image)) | nindent 10 }}
+          {{- include "rookery.command" (prepend $hook.scripts .) | nindent 10 }}
           env:
             {{- include "rookery.environment" . | nindent 12 }}
             {{- include "rookery.variables" (dict

@@ -30,9 +30,6 @@
 {{- fail (printf "settings.%s is set by the chart: remove it." $key) }}
 {{- end }}
 {{- end }}
-{{- if hasKey $settings "tls" }}
-{{- fail "settings.tls does not work in this chart, whose probes and jobs use plain text: let the Ingress end TLS." }}
-{{- end }}
 {{- if and (hasKey $settings "replicas") (lt (int $settings.replicas) (min $initial 3)) }}
 {{- fail "settings.replicas is below 3 (or 1 in a trial), so every restart of a pod would stop some groups." }}
 {{- end }}
@@ -55,6 +52,24 @@
 
 {{- if and .Values.service.externalTrafficPolicy (eq .Values.service.type "ClusterIP") }}
 {{- fail "service.externalTrafficPolicy needs the service.type LoadBalancer or NodePort." }}
+{{- end }}
+
+{{- /* Nodes refuse plain text from other machines, so the values must give clients a way in. */}}
+{{- if not (hasKey $settings "trustedNetworks") }}
+{{- $isInternal := eq .Values.service.type "ClusterIP" }}
+{{- if .Values.ingress.enabled }}
+{{- if hasPrefix "http:" .Values.clientURL }}
+{{- fail "The Ingress would take passwords in plain text: begin clientURL with https://. If TLS ends before the Ingress, list the controller's network in settings.trustedNetworks." }}
+{{- else if not $isInternal }}
+{{- fail (printf "An Ingress beside a Service of type %s needs settings.trustedNetworks: list the network of the Ingress controller, or use the type ClusterIP." .Values.service.type) }}
+{{- end }}
+{{- else if not $settings.tls }}
+{{- if not $isInternal }}
+{{- fail (printf "service.type %s needs a certificate in settings.tls, or the callers' networks in settings.trustedNetworks. Nodes refuse plain text from all others." .Values.service.type) }}
+{{- else if not (has (include "rookery.clientHost" .) (list "127.0.0.1" "localhost" "::1")) }}
+{{- fail (printf "Nodes would refuse the clients of %s: set ingress.enabled, a certificate in settings.tls, or the network of your proxy or apps in settings.trustedNetworks." .Values.clientURL) }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- range $key, $_ := include "rookery.nodeLabels" . | fromYaml }}
@@ -112,6 +127,10 @@
 {{- $before := dig "metadata" "annotations" "rookery/nodes" "0" . | int }}
 {{- if and (not .spec.replicas) (lt (int $.Values.nodes) $before) }}
 {{- fail (printf "nodes cannot be lowered while all pods are stopped, because only a running cluster can remove nodes. Scale back to %d first." $before) }}
+{{- end }}
+{{- /* Only the chart of the previous release writes no such key. */}}
+{{- if and $before (gt (int $.Values.nodes) $before) (not (contains "trustedNetworks" (toJson .spec.template))) }}
+{{- fail (printf "A new pod could not join the nodes of the previous release, and would hold up their upgrade. Keep nodes at %d, and raise it afterwards." $before) }}
 {{- end }}
 {{- if $.Values.restore }}
 {{- fail "restore needs a new release with new volumes, and this release has nodes." }}
