@@ -15,13 +15,13 @@ CHATS_COUNT = 16
 
 
 class Clients:
-    def __init__(self, addresses):
+    def __init__(self, addresses, names=("anna", "ben")):
         """`addresses` returns those of the ready pods, or that of their Service."""
         self.addresses = addresses
         self.acknowledged = []
         # With all its retries.
         self.longest_send_seconds = 0.0
-        self.sessions = [self.register(name) for name in ["anna", "ben"]]
+        self.sessions = [self.register(name) for name in names]
         group = {"kind": "group", "members": [self.sessions[1]["user"]]}
         self.chats = [
             self.call(self.sessions[0], "POST", "/v1/chats", group)["chat"]

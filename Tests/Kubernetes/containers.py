@@ -1,5 +1,6 @@
 """The steps of scripts/test containers, which starts this file in its namespaces and its folder."""
 
+import http.client
 import json
 import os
 import re
@@ -14,8 +15,9 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "Nodes"))
 
 from clients import Clients
 from control_plane import ZONE_GATE, ControlPlane, http_status, run, wait_for
+from harness.nodes import PASSWORD
 from release import InstalledRelease
-from workers import Worker, build_images
+from workers import EARLIER_IMAGE, Worker, build_images
 
 STORAGE_CLASS = {
     "metadata": {
@@ -25,6 +27,9 @@ STORAGE_CLASS = {
     "provisioner": "kubernetes.io/no-provisioner",
     "volumeBindingMode": "WaitForFirstConsumer",
 }
+# What the clients need in `settings`. kube-proxy gives them the address of a worker.
+OPEN_REGISTRATION = "  accounts: { openRegistration: true }\n"
+TRUSTED_WORKERS = "  trustedNetworks: [10.244.0.0/15]\n"
 # No route leads out of the check's network. This notes the addresses that a worker tries anyway.
 NOTE_OUTSIDE_ADDRESSES = """table ip check {
     set outside { type ipv4_addr; flags dynamic; }
@@ -35,14 +40,27 @@ NOTE_OUTSIDE_ADDRESSES = """table ip check {
 }"""
 
 
+def call(host: str, method: str, path: str, body: dict[str, str]) -> tuple[int, str]:
+    connection = http.client.HTTPConnection(host, 8081, timeout=60)
+    try:
+        connection.request(method, path, json.dumps(body))
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+    finally:
+        connection.close()
+
+
 class Steps:
     def __init__(self, folder: Path) -> None:
         self.plane = ControlPlane(folder, [ZONE_GATE], has_real_kubelets=True)
         self.chat = InstalledRelease(self.plane, "chat")
         page = (folder / "kubernetes.md").read_text()
         self.commands = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
-        (values,) = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
-        (folder / "archive/chat.yaml").write_text(values)
+        (self.values,) = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
+        self.file = folder / "archive/chat.yaml"
+        self.file.write_text(self.values)
+        changes = (folder / "kubernetes-changes.md").read_text().split("\n## Upgrade\n")[1]
+        self.upgrade_commands = re.findall(r"```sh\n(.*?)```", changes, re.DOTALL)[0]
         (self.image,) = re.findall(r"docker build --tag (\S+) \.", self.commands[0])
         (self.chart,) = re.findall(r"chart=(\S+)", self.commands[0])
 
@@ -66,24 +84,76 @@ class Steps:
         wait_for("three ready workers", lambda: all(each.is_ready() for each in self.workers))
         return f"the image has {images[-1].stat().st_size // 10**6} MB"
 
-    def follow(self, commands: str) -> str:
-        variables = self.plane.environment | {"chart": self.chart}
+    def follow(self, commands: str, chart: str = "") -> str:
+        variables = self.plane.environment | {"chart": chart or self.chart}
         return run("bash", "-ec", commands, cwd=self.plane.folder / "archive", env=variables)
 
     def install(self) -> str:
-        _, create_secrets, install, forward_port = self.commands
+        _, create_secrets, install, chat = self.commands
         self.follow(create_secrets)
         self.chat.restrict()
         assert "3 of 3 nodes ready" in (output := self.follow(install)), output
         assert self.chat.zones() == [worker.zone for worker in self.workers], self.chat.roster()
+        create_account, forward_port = chat.splitlines()
+        link = self.follow(create_account)
         self.plane.start(*forward_port.split())
         wait_for("the web client", lambda: http_status("127.0.0.1", 8081, "/") == 200)
         status = self.chat.execute("cat", "/proc/1/status")
         for line in "Name:\tchatnode", "Uid:\t7081", "CapBnd:\t0000000000000000", "Seccomp:\t2":
             assert line in status, status
         assert re.search(r"^\S+ / \S+ ro,", self.chat.execute("cat", "/proc/1/mounts"), re.M)
-        service = self.plane.call("GET", "/api/v1/namespaces/chat/services/chat")
-        self.clients = Clients(lambda: [service["spec"]["clusterIP"]])
+        (code,) = re.findall(r"http://127\.0\.0\.1:8081/#reset=([^&]+)", link)
+        anna = {"name": "anna", "password": PASSWORD}
+        assert call("127.0.0.1", "PUT", "/v1/passwords", anna | {"code": code})[0] < 300
+        assert call("127.0.0.1", "POST", "/v1/sessions", anna)[0] < 300
+        status, answer = call("127.0.0.1", "POST", "/v1/users", anna | {"name": "ben"})
+        assert status == 403 and "openRegistration" in answer, answer
+        service = self.service()
+        wait_for("the Service", lambda: http_status(service, 8081, "/readyz") == 200)
+        status, answer = call(service, "POST", "/v1/sessions", anna)
+        assert status == 403 and "trustedNetworks" in answer, answer
+        return "anna has logged in, nobody can register, and the Service refuses plain text"
+
+    def service(self) -> str:
+        path = f"/api/v1/namespaces/{self.chat.namespace}/services/chat"
+        return self.plane.call("GET", path)["spec"]["clusterIP"]
+
+    def start_clients(self) -> None:
+        service = self.service()
+        self.clients = Clients(lambda: [service], ["cleo", "dan"])
+
+    def upgrade_to(self, values: str) -> str:
+        """Follows kubernetes-changes.md, which must replace every pod."""
+        old = self.chat.uids()
+        self.file.write_text(values)
+        output = self.follow(self.upgrade_commands)
+        assert not set(old.values()) & set(self.chat.uids().values()), "a pod was not replaced"
+        return output
+
+    def admit_clients(self) -> str:
+        self.upgrade_to(self.values + OPEN_REGISTRATION + TRUSTED_WORKERS)
+        self.start_clients()
+        return self.check()
+
+    def upgrade(self) -> str:
+        self.upgrade_to(self.file.read_text() + "  gateway: { connectionsMaximum: 50000 }\n")
+        return self.check()
+
+    def upgrade_earlier(self) -> str:
+        """Installs the previous release in place of this one, and upgrades it under load."""
+        self.clients.stop()
+        self.clients.expect_stored(self.clients.acknowledged)
+        self.follow("helm uninstall chat --wait")
+        wait_for("the end of all pods", lambda: not self.chat.pods())
+        self.chat.kubectl("delete", "pvc", "--all")
+        for worker in self.workers:
+            worker.add_volume("earlier")
+        self.file.write_text(self.values.replace(self.image, EARLIER_IMAGE))
+        self.follow(self.commands[2], str(self.plane.folder / "earlier/chart"))
+        self.start_clients()
+        self.clients.expect_progress()
+        output = self.upgrade_to(self.values + OPEN_REGISTRATION + TRUSTED_WORKERS)
+        assert "The cluster writes format" in output and "nothing to do" not in output, output
         return self.check()
 
     def roll(self) -> str:
@@ -169,8 +239,10 @@ def main() -> None:
     steps = Steps(Path.cwd())
     if "--without-volumes" in sys.argv:
         steps.remove_volumes()
-    faults = [steps.roll, steps.kill, steps.cut_off, steps.stop_all]
-    for step in [steps.start_workers, steps.install, *faults]:
+    faults = [steps.roll, steps.upgrade, steps.kill, steps.cut_off, steps.stop_all]
+    if Path("earlier").exists():
+        faults.append(steps.upgrade_earlier)
+    for step in [steps.start_workers, steps.install, steps.admit_clients, *faults]:
         start = time.monotonic()
         seen = step()
         print(f"{step.__name__}: passed in {time.monotonic() - start:.0f} s; {seen}")

@@ -4,7 +4,7 @@ import json
 import subprocess
 from typing import Any
 
-from control_plane import ControlPlane, run, wait_for
+from control_plane import GATEWAY, ControlPlane, run, wait_for
 from harness.nodes import PROGRAMS, ROOT
 
 CHART = ROOT / "cluster-configs/helm/rookery"
@@ -96,6 +96,9 @@ class Release(InstalledRelease):
             "replication": {"snapshotBytesPerSecondMaximum": 300_000, "keptEntries": 4},
             # An unoptimised node needs many seconds to prepare for the chart's 100,000 clients.
             "gateway": {"connectionsMaximum": 1000},
+            # The clients come from there, and no pod or job does.
+            "trustedNetworks": [GATEWAY],
+            "accounts": {"openRegistration": True},
         }
         self.values = {"image": "rookery:1", "secret": "chat-secrets", "settings": settings}
         self.kubectl("create", "namespace", namespace)

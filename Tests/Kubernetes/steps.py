@@ -8,6 +8,8 @@ import pathlib
 import re
 import shutil
 import signal
+import socket
+import ssl
 import sys
 import tempfile
 import threading
@@ -25,6 +27,8 @@ from control_plane import (
     ROLE,
     ZONE_GATE,
     ControlPlane,
+    http_status,
+    run,
     wait_for,
 )
 from harness.nodes import PROGRAMS, ROOT
@@ -42,6 +46,7 @@ WITH_ROLE = {
     "tokenEndpoint": ENDPOINT,
     "tokenAudience": AUDIENCE,
 }
+WITH_INGRESS = {"settings": {}, "clientURL": "https://chat.example", "ingress": {"enabled": True}}
 REFUSALS = [
     ("image is missing", {"image": ""}),
     ("secret is missing", {"secret": ""}),
@@ -53,7 +58,12 @@ REFUSALS = [
     ("cluster must be", {"cluster": "My Chat"}),
     ("storage.size must be", {"storage": {"size": "20m"}}),
     ("settings.seeds is set by the chart", {"settings": {"seeds": ["a:7081"]}}),
-    ("settings.tls does not work", {"settings": {"tls": {"key": "a"}}}),
+    ("/settings/trustedNetworks", {"settings": {"trustedNetworks": "10.0.0.0/8"}}),
+    ("NodePort needs a certificate", {"settings": {}, "service": {"type": "NodePort"}}),
+    ("LoadBalancer needs a certificate", {"settings": {}, "service": {"type": "LoadBalancer"}}),
+    ("would refuse the clients of", {"settings": {}, "clientURL": "https://chat.example"}),
+    ("passwords in plain text", WITH_INGRESS | {"clientURL": "http://chat.example"}),
+    ("An Ingress beside a Service", WITH_INGRESS | {"service": {"type": "LoadBalancer"}}),
     ("settings.replicas is below", {"settings": {"replicas": 1}}),
     ("needs perNodeHosts", {"settings": {"gateway": {"goawayPerSecondMaximum": 500}}}),
     ("clientURL must be like", {"clientURL": "chat.example"}),
@@ -84,6 +94,7 @@ REFUSALS = [
     ('"conectionsMaximum"', {"settings": {"gateway": {"conectionsMaximum": 1}}}),
     ('"shards"', {"settings": {"shards": 0}}),
     ('The Secret "other" is missing', {"secret": "other"}),
+    ('"trustedNetworks"', {"settings": {"trustedNetworks": ["10.0.0.0/33"]}}),
     ("push-fcm", {"settings": {"push": {"fcm": {}}}}),
     ("Set clusterDomain", {"clusterDomain": "other.example"}),
 ]
@@ -94,7 +105,7 @@ class Steps:
 
     NAMES = (
         "refusals templates values install roll evict replace grow shrink rejoin rollback restart"
-        " backup restore role hosts trial zones empty foreign earlier"
+        " backup restore role hosts tls trial zones empty foreign earlier"
     ).split()
 
     def __init__(self, folder, gates, earlier_checkout):
@@ -152,7 +163,7 @@ class Steps:
         objects += release.render("no", {"restore": BACKUPS})
         assert all(each["metadata"]["name"].split("-")[0] in ("no", "data") for each in objects)
         owners = [each for each in objects if each["kind"] in ("StatefulSet", "CronJob", "Job")]
-        assert len(owners) == 9
+        assert len(owners) == 11
         for owner in owners:
             pod = owner["spec"].get("jobTemplate", owner)["spec"]["template"]
             assert pod["metadata"].get("annotations") == annotations, owner["metadata"]["name"]
@@ -197,6 +208,24 @@ class Steps:
         ]:
             objects = release.render("chat", {"service": service})
             assert {each["spec"].get("externalTrafficPolicy") for each in objects} == {None, policy}
+        self.expect_trusted_networks(release)
+
+    def expect_trusted_networks(self, release):
+        """Only an Ingress makes the chart trust anybody, and the operator's list replaces that."""
+        certificate = {"tls": {"certificate": "a", "key": "b"}}
+        for values, networks in [
+            ({"settings": {}}, []),
+            ({"settings": certificate, "service": {"type": "LoadBalancer"}}, []),
+            (WITH_INGRESS, ["0.0.0.0/0", "::/0"]),
+            (WITH_INGRESS | {"settings": {"trustedNetworks": []}}, []),
+            (WITH_INGRESS | {"settings": {"trustedNetworks": ["10.1.0.0/16"]}}, ["10.1.0.0/16"]),
+        ]:
+            objects = release.render("chat", values)
+            (nodes,) = [each for each in objects if each["kind"] == "StatefulSet"]
+            (prepare,) = nodes["spec"]["template"]["spec"]["initContainers"]
+            (text,) = [each["value"] for each in prepare["env"] if each["name"] == "SETTINGS"]
+            settings = json.loads(text)
+            assert settings["trustedNetworks"] == networks and "accounts" not in settings, values
 
     def expect_nodes_with_bucket(self, release, variable):
         for bucket in WITH_KEY, WITH_ROLE:
@@ -438,6 +467,31 @@ class Steps:
         assert "/$(DOMAIN)$$" in file.read_text() and '"proxiesCount":1' in file.read_text()
         release.uninstall()
 
+    def tls(self):
+        """With the values of helm.md, the pods serve TLS, and only their probes in plain text."""
+        self.end_chat()
+        release = Release(self.kubelet, "tls")
+        certificate, key = (self.plane.folder / f"chat.{ending}" for ending in ["crt", "key"])
+        run(
+            *"openssl req -x509 -nodes -newkey ec -pkeyopt group:P-256 -subj /CN=chat".split(),
+            *("-addext", "subjectAltName=DNS:chat.example", "-out", certificate, "-keyout", key),
+        )
+        release.kubectl("create", "secret", "tls", "chat-tls", "--cert", certificate, "--key", key)
+        page, values = (ROOT / "Sources/Manual/helm.md").read_text(), self.plane.folder / "tls.yaml"
+        values.write_text(re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)[0])
+        del release.values["settings"]["trustedNetworks"]
+        # Helm would wait for the address of a load balancer.
+        release.apply("--values", values, "--set=service.type=NodePort")
+        release.expect_green()
+        trust = ssl.create_default_context(cafile=certificate)
+        for address in (release.pod(ordinal).address for ordinal in range(3)):
+            assert http_status(address, 8081, "/", 60) == 403
+            plain = socket.create_connection((address, 8081), 60)
+            with trust.wrap_socket(plain, server_hostname="chat.example") as secure:
+                secure.sendall(b"GET / HTTP/1.1\r\nHost: chat.example\r\n\r\n")
+                assert secure.recv(12) == b"HTTP/1.1 200"
+        release.uninstall()
+
     def trial(self):
         """One node grows to three. Its pod then loses its volume, and starts no second cluster."""
         self.end_chat()
@@ -533,17 +587,22 @@ class Steps:
         release = Release(self.kubelet, "earlier")
         release.chart = self.earlier_checkout / CHART.relative_to(ROOT)
         release.add_bucket(ENDPOINT)
+        # The earlier release does not know this key.
+        networks = release.values["settings"].pop("trustedNetworks")
         release.apply(image="rookery:0", nodes=4, backup={"to": BACKUPS, "schedule": "0 0 29 2 *"})
         clients = Clients(release.addresses)
         old = release.uids()
         release.chart = CHART
+        release.values["settings"]["trustedNetworks"] = networks
+        release.expect_refusal("raise it afterwards", {"image": "rookery:1", "nodes": 5})
         release.apply("--reuse-values", image="rookery:1")
         release.wait_until_ready(without=old.values())
         release.expect_green()
         self.expect_zones(release)
         assert list(release.roster()) == [1, 2, 3, 4]
-        release.clusterctl("upgrade", "finish")
+        assert "nothing to do" not in release.clusterctl("upgrade", "finish")
         clients.expect_progress()
+        release.expect_green()
         clients.stop()
         clients.expect_stored(clients.acknowledged)
         release.uninstall()

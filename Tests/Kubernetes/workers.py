@@ -17,6 +17,7 @@ from control_plane import (
 )
 
 PAUSE_IMAGE = "localhost/pause:1"
+EARLIER_IMAGE = "localhost/earlier:1"
 PODS = "10.245.0.0/16"
 # The base image's sources.list names this port.
 MIRROR_PORT = 28080
@@ -52,18 +53,28 @@ buildah build $policy --pull-never --isolation oci --runtime runc --cgroup-manag
     --network host --ulimit nofile=1024:1024 --ulimit nproc=4096:4096 \
     --build-arg BASE=localhost/base:1 --tag $1 archive
 buildah push $policy $1 docker-archive:rookery.tar:$1
+if [[ -d earlier ]]; then
+    earlier=$(buildah from $policy --pull-never $1)
+    buildah add $earlier earlier/root /
+    buildah commit $policy $earlier docker-archive:earlier.tar:$3
+fi
 """
 
 
 def build_images(plane: ControlPlane, name: str) -> list[Path]:
-    """Builds the archive's Dockerfile as the image `name`, and the first process of each pod."""
+    """Builds the archive's Dockerfile as the image `name`, and the first process of each pod.
+
+    If there is an earlier release, a copy of the image gets its programs.
+    """
     server = ["-m", "http.server", "--bind=127.0.0.1", "--directory=tools/mirror"]
     plane.start("python3", *server, str(MIRROR_PORT))
     wait_for("the packages", lambda: http_status("127.0.0.1", MIRROR_PORT, "/Packages") == 200)
     script = MOUNT_SYSTEM + BUILD_IMAGES
-    run("unshare", "--mount", "bash", "-ec", script, "bash", name, PAUSE_IMAGE, cwd=plane.folder)
+    names = [name, PAUSE_IMAGE, EARLIER_IMAGE]
+    run("unshare", "--mount", "bash", "-ec", script, "bash", *names, cwd=plane.folder)
     shutil.rmtree(plane.folder / "store")
-    return [plane.folder / "pause.tar", plane.folder / "rookery.tar"]
+    earlier = plane.folder.glob("earlier.tar")
+    return [*earlier, plane.folder / "pause.tar", plane.folder / "rookery.tar"]
 
 
 class Worker:
@@ -76,7 +87,7 @@ class Worker:
         self.make_namespaces()
         self.start_runtime(images)
         self.start_kubelet()
-        self.add_volume()
+        self.add_volume("chat")
 
     def make_namespaces(self) -> None:
         self.folder.mkdir()
@@ -165,15 +176,15 @@ class Worker:
             "--conntrack-tcp-timeout-close-wait=0",
         )
 
-    def add_volume(self) -> None:
-        (self.folder / "lib/volume").mkdir()
+    def add_volume(self, name: str) -> None:
+        (self.folder / "lib" / name).mkdir()
         specification = only_in(self.zone) | {
             "capacity": {"storage": "20Gi"},
             "accessModes": ["ReadWriteOnce"],
             "storageClassName": "local",
-            "local": {"path": "/var/lib/volume"},
+            "local": {"path": f"/var/lib/{name}"},
         }
-        volume = {"metadata": {"name": self.name}, "spec": specification}
+        volume = {"metadata": {"name": f"{self.name}-{name}"}, "spec": specification}
         self.plane.call("POST", "/api/v1/persistentvolumes", volume)
 
     def is_ready(self) -> bool:

@@ -6,21 +6,26 @@ import contextlib
 import itertools
 import json
 import re
+import secrets
+import shlex
 import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "Tests/Nodes"))
 
+from capture import Capture
 from guest import PATIENCE_SECONDS, Guest, Network
-from harness.nodes import attempts
+from harness.nodes import attempts, message
 from harness.senders import DAMAGE, Loss, Sender, await_messages, unwind_on_signals
 
 CLUSTERCTL = "runuser -u rookery -- clusterctl"
+FILE = "/etc/rookery/cluster.json5"
 CLOCK_IS_OFF = f"[[ $({CLUSTERCTL} problems --json) == *clock_off* ]]"
 
 
@@ -30,6 +35,42 @@ def commands(heading: str) -> str:
     block = re.search(rf"(?ms)^#+ {re.escape(heading)}\n(?:(?!^#).)*?^```sh\n(.*?)^```", page)
     assert block, f'deployment.md has no commands below "{heading}"'
     return block[1]
+
+
+class Browser:
+    """Makes the calls of the web client with curl, on one of the machines."""
+
+    def __init__(self, guest: Guest, url: str) -> None:
+        self.guest, self.url = guest, url
+        # All that the network must not see, by a name for the report.
+        self.private: dict[str, str] = {}
+
+    def call(self, method: str, path: str, body: object = None, token: str = "") -> dict[str, Any]:
+        words = ["curl", "--silent", "--show-error", "--fail-with-body", "--request", method]
+        words += ["--oauth2-bearer", token] if token else []
+        words += ["--data", json.dumps(body)] if body else []
+        return dict(json.loads(self.guest.run(shlex.join([*words, self.url + path])) or "{}"))
+
+    def sign_in(self, name: str, output: str) -> dict[str, Any]:
+        """Opens the link in this output of `clusterctl user create`."""
+        link = re.search(r"http://localhost:8081/#reset=([^&]+)", output)
+        assert link, output
+        account = {"name": name, "password": secrets.token_urlsafe()}
+        self.call("PUT", "/v1/passwords", account | {"code": link[1]})
+        session = self.call("POST", "/v1/sessions", account)
+        self.private[f"{name}'s link"] = link[1]
+        self.private[f"{name}'s password"] = account["password"]
+        self.private[f"{name}'s token"] = session["token"]
+        return session
+
+    def chat(self, outputs: dict[str, str]) -> None:
+        """The first of these two new users writes to the second."""
+        sender, recipient = (self.sign_in(name, output) for name, output in outputs.items())
+        direct = {"kind": "direct", "user": recipient["user"]}
+        path = f"/v1/chats/{self.call('POST', '/v1/chats', direct, sender['token'])['chat']}/messages"
+        text = self.private["the text"] = secrets.token_urlsafe()
+        self.call("POST", path, message(text), sender["token"])
+        assert self.call("GET", path, token=recipient["token"])["entries"][-1]["text"] == text
 
 
 class Machines:
@@ -48,21 +89,78 @@ class Machines:
         self.on_each(lambda guest: guest.run(commands(heading)))
 
     def install(self) -> None:
-        first, *others = self.guests
+        first = self.guests[0]
         self.boot(*self.guests)
         self.on_each(lambda guest: guest.run("systemctl is-system-running --wait"))
         self.follow("1. Install")
         first.run(commands("2. Create the files"))
-        first.run(commands("Encrypt the traffic between nodes"))
-        folder = first.run("tar --create --gzip harbour | base64")
-        for guest in others:
-            guest.run("base64 --decode | tar --extract --gzip", folder)
-        self.follow("3. Put them in place")
+        first.run(commands("Copy them to the other machines"))
+        self.follow("3. Set their owner")
         self.follow("4. Start")
         # The manual's 60 s are for real machines.
         self.await_green()
         self.follow("5. Check")
-        self.on_each(lambda guest: guest.run("sync"))
+
+    def create_accounts(self, *names: str) -> dict[str, str]:
+        create = commands("6. Create an account")
+        return {name: self.guests[0].run(create.replace("anna", name)) for name in names}
+
+    def chat_through_tunnel(self) -> dict[str, str]:
+        """The third machine stands in for the operator's own. Returns what must stay private."""
+        print("deployment.md: 6. Create an account, 7. Chat")
+        own = self.guests[2]
+        # The login's shell lasts as long as its input.
+        tunnel = shlex.quote(f"sleep infinity | {commands('7. Chat')}")
+        own.run(f"systemd-run --unit tunnel sh -c {tunnel}")
+        page = "curl --silent --fail --output page.html http://localhost:8081/"
+        own.until(f"{page} || ! systemctl is-active tunnel")
+        own.run(f"{page} || {{ journalctl --unit tunnel; false; }}; grep -i '<!doctype' page.html")
+        browser = Browser(own, "http://localhost:8081")
+        browser.chat(self.create_accounts("anna", "ben"))
+        own.run("systemctl stop tunnel")
+        return browser.private
+
+    def expect_privacy(self, capture: Capture) -> None:
+        """`capture` has run since before the machines booted."""
+        first, second, third = self.guests
+        private = self.chat_through_tunnel()
+        # These send the text, and a token that the operator has asked for, between the machines.
+        second.run(f"{CLUSTERCTL} backup /var/lib/rookery/backup")
+        assert private["the text"] in second.run(f"{CLUSTERCTL} user export anna")
+        issued = second.run(f"{CLUSTERCTL} token issue anna --node 1")
+        private["the operator's token for anna"] = issued.strip()
+        for name in first.run("ls /etc/rookery/secrets").split():
+            private[f"the secret {name}"] = first.run(f"cat /etc/rookery/secrets/{name}").strip()
+        assert {"the secret cluster", "the secret admin", "the secret tokens"} <= private.keys()
+        refusal = third.run("curl --silent --write-out ' %{http_code}' http://10.0.0.1:8081/")
+        assert re.search(r"(?s)10\.0\.0\.3.*trustedNetworks.* 403$", refusal), refusal
+        capture.stop()
+        assert not (found := capture.found(private)), f"the network has shown {sorted(found)}"
+        sizes = {port: sum(map(len, capture.at_port(port).values())) for port in [22, 7081, 9081]}
+        assert min(sizes.values()) > 5000, f"the capture has too few bytes at these ports: {sizes}"
+        for port in 7081, 9081:
+            assert not (plain := capture.without_tls(port)), f"no TLS from {plain[0]}"
+        print(f"capture: none of {len(private)} private values; bytes by port: {sizes}")
+
+    def expect_leak(self) -> None:
+        """The control: once the nodes trust the network, the same search finds a chat there."""
+        trust = r's|trustedNetworks: \[\]|trustedNetworks: ["10.0.0.0/24"]|'
+        edit = f"sed --in-place '{trust}' {FILE}; grep 10.0.0.0/24 {FILE}"
+        self.on_each(lambda guest: guest.run(f"{edit}; systemctl reload rookery@$node"))
+        self.guests[2].until("curl --silent --fail --output page.html http://10.0.0.1:8081/")
+        capture, browser = Capture(), Browser(self.guests[2], "http://10.0.0.1:8081")
+        browser.chat(self.create_accounts("cleo", "dan"))
+        capture.stop()
+        missed = browser.private.keys() - capture.found(browser.private)
+        assert not missed, f"the capture misses {sorted(missed)} in plain text, so it proves nothing"
+        assert capture.without_tls(8081), "the capture takes plain text for TLS"
+        print(f"with a trusted network, the capture finds all {len(browser.private)} private values")
+
+    def start_senders(self) -> None:
+        """They register, and speak plain text from the network that `expect_leak` has listed."""
+        edit = f"sed --in-place 's/openRegistration: false/openRegistration: true/' {FILE}"
+        self.on_each(lambda guest: guest.run(f"{edit}; systemctl restart rookery@$node; sync"))
+        self.await_green()
         for guest in self.guests:
             self.senders.append(Sender(f"user{guest.number}", guest.address, PATIENCE_SECONDS))
             self.senders[-1].start()
@@ -158,23 +256,20 @@ class Machines:
         self.boot(guest, clock_days=days)
         self.expect_clock(guest, days)
 
-    def clock_ahead(self) -> None:
-        """n1 opens its links, so it checks its peers' certificates, and finds them expired."""
-        guest = self.guests[0]
-        self.boot_with_clock(guest, 8 * 365)
-        guest.until("curl --silent 10.0.0.$node:8081/healthz")
-        self.serve(without=guest, seconds=20)
-        is_ready = guest.run("curl --silent --fail 10.0.0.$node:8081/readyz || true")
-        assert not is_ready, "n1 accepts expired certificates, or its links have no TLS"
+    def serve_with_clock(self, guest: Guest, days: int) -> None:
+        """The links have no certificate that could expire, and two clocks outvote the third."""
+        self.boot_with_clock(guest, days)
+        self.serve(seconds=20)
+        self.guests[1].until(CLOCK_IS_OFF)
         self.correct_clock(guest)
 
+    def clock_ahead(self) -> None:
+        """n1 opens all its links."""
+        self.serve_with_clock(self.guests[0], 8 * 365)
+
     def clock_behind(self) -> None:
-        """n3 opens no link, so it serves although no certificate is valid yet by its clock."""
-        guest = self.guests[2]
-        self.boot_with_clock(guest, -240)
-        self.serve()
-        self.guests[0].until(CLOCK_IS_OFF)
-        self.correct_clock(guest)
+        """n3 opens none of its links."""
+        self.serve_with_clock(self.guests[2], -240)
 
     def late_network(self) -> None:
         guest = self.guests[1]
@@ -260,7 +355,7 @@ def main() -> None:
     parser = argparse.ArgumentParser("scripts/test machines", add_help=False)
     parser.add_argument("package", nargs="?", type=Path)
     parser.add_argument("--image", type=Path, required=True)
-    parser.add_argument("--only", action="append", choices=FAULTS)
+    parser.add_argument("--only", action="append", choices=["capture", *FAULTS])
     parser.add_argument("--ignore-flushes", action="store_true")
     options = parser.parse_args()
     unwind_on_signals()
@@ -279,12 +374,18 @@ def main() -> None:
             cleanup.callback(guest.switch_off)
         machines = Machines(Network(numbers), guests)
         try:
+            capture = Capture()
             machines.install()
             print(f"installed in {time.monotonic() - began:.0f} s")
-            if options.ignore_flushes:
-                machines.ignore_flushes()
-            summary = harm(machines, options.only or FAULTS)
-            machines.lying_disks()
+            machines.expect_privacy(capture)
+            machines.expect_leak()
+            summary = "no faults"
+            if faults := [name for name in options.only or FAULTS if name != "capture"]:
+                machines.start_senders()
+                if options.ignore_flushes:
+                    machines.ignore_flushes()
+                summary = harm(machines, faults)
+                machines.lying_disks()
         except Exception:
             for guest in guests:
                 show_logs(guest)

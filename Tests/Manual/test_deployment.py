@@ -1,54 +1,68 @@
-"""The commands of deployment.md turn on TLS between nodes."""
+"""The files of deployment.md and compose.yaml give clusters in which people can chat."""
 
-import socket
-import ssl
+import http.client
+import json
+import re
 import subprocess
 import unittest
 
-from manual import PAGES, PROGRAMS, Cluster, User, needs, section
-
-
-def commands(text: str) -> str:
-    """The first block of commands, for machines with the addresses 127.0.0.1 to 127.0.0.3."""
-    return text.split("```sh\n")[1].split("```")[0].replace("10.0.0.", "127.0.0.")
+from manual import PAGES, PASSWORD, PROGRAMS, ROOT, Cluster, User, section
 
 
 class Deployment(unittest.TestCase):
-    @needs("openssl", "sed")
-    def test_nodes_and_clusterctl_use_tls_and_clients_need_none(self) -> None:
+    def setUp(self) -> None:
         # It lends its folder and its ports, and runs the nodes of the manual's file.
-        cluster = self.enterContext(Cluster(3))
-        step = section((PAGES / "deployment.md").read_text(), "2. Create the files")
-        script = commands(step) + commands(step.split("### Encrypt the traffic between nodes")[1])
-        subprocess.run(
-            ["bash", "-ec", f'PATH="{PROGRAMS}:$PATH"\n{script}'], cwd=cluster.folder, check=True,
-            capture_output=True,
+        self.cluster = self.enterContext(Cluster(3))
+
+    def follow(self, heading: str) -> str:
+        """Runs the first commands of a step, for machines at 127.0.0.1 to 127.0.0.3."""
+        step = section((PAGES / "deployment.md").read_text(), heading)
+        script = step.split("```sh\n")[1].split("```")[0].replace("10.0.0.", "127.0.0.")
+        script = script.replace("/etc/rookery", "harbour").replace(
+            "runuser -u rookery -- clusterctl", "clusterctl --config harbour/cluster.json5"
         )
+        command = ["bash", "-ec", f'PATH="{PROGRAMS}:$PATH"\n{script}']
+        done = subprocess.run(command, cwd=self.cluster.folder, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, script + done.stdout + done.stderr)
+        return done.stdout
+
+    def test_the_first_account_logs_in_and_nobody_registers(self) -> None:
+        cluster = self.cluster
+        self.follow("2. Create the files")
         file = cluster.folder / "harbour/cluster.json5"
         text = file.read_text().replace("/var/lib/rookery", "state")
         for index, node in enumerate(cluster.nodes):
             for usual, key in [(7081, "peerPort"), (8081, "clientPort"), (9081, "adminPort")]:
                 text = text.replace(f"{key}: {usual}", f"{key}: {node[key]}", 1)
-            host = f"127.0.0.{index + 1}"
-            text = text.replace(f"//{host}:8081", f"//{host}:{node['clientPort']}")
             cluster.node_files[index] = file
         file.write_text(text)
-
         cluster.launch()
-        for words in [["config", "check", file], ["--config", file, "status", "--wait", "60"]]:
-            done = subprocess.run([PROGRAMS / "clusterctl", *words], capture_output=True, text=True)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr + cluster.log())
+        with cluster.showing_its_log():
+            self.assertIn("3 of 3 nodes ready", self.follow("5. Check"))
+            (code,) = re.findall(r"#reset=([^&]+)", self.follow("6. Create an account"))
 
-        trust = ssl.create_default_context(cafile=file.parent / "tls/ca.pem")
+        def post(path: str, method: str = "POST", **body: str) -> int:
+            client = http.client.HTTPConnection(*cluster.address("client"), timeout=60)
+            self.addCleanup(client.close)
+            client.request(method, path, json.dumps({"password": PASSWORD} | body))
+            return client.getresponse().status
+
+        self.assertEqual(post("/v1/users", name="ben"), 403)
+        self.assertEqual(post("/v1/sessions", name="anna"), 401)
+        self.assertLess(post("/v1/passwords", "PUT", name="anna", code=code), 300)
+        self.assertLess(post("/v1/sessions", name="anna"), 300)
+
+    def test_anybody_can_register_with_the_file_of_compose(self) -> None:
+        cluster = self.cluster
+        compose = (ROOT / "cluster-configs/package/compose.yaml").read_text()
+        # It trusts every private address, so no other machine may reach a published port.
+        published = re.findall(r"ports: \[(.*)\]", compose)
+        self.assertEqual(published, [f'"127.0.0.1:{port}:{port}"' for port in range(8081, 8084)])
+        text = compose.split("content: |\n")[1].replace("/var/lib/rookery", ".")
+        text = re.sub(r'"(n\d|0\.0\.0\.0)"', '"127.0.0.1"', text)
         for index, node in enumerate(cluster.nodes):
-            host = f"127.0.0.{index + 1}"
-            for key in ["peerPort", "adminPort"]:
-                with socket.create_connection((host, node[key]), 60) as plain:
-                    trust.wrap_socket(plain, server_hostname=host).close()
-            with socket.create_connection((host, node["adminPort"]), 60) as plain:
-                plain.sendall(b"GET /admin/v1/status HTTP/1.1\r\nHost: a\r\n\r\n")
-                with plain.makefile("rb") as answer:
-                    self.assertIn(b"requires TLS", answer.read())
-        anna = User(cluster, "anna")
-        anna.post("hello")
-        self.assertRegex(anna.call("GET", "/v1/gateway")["url"], "^http:")
+            for usual, key in [(7081, "peerPort"), (8081, "clientPort"), (9081, "adminPort")]:
+                text = re.sub(rf"\b{usual + index}\b", str(node[key]), text)
+        (cluster.folder / "cluster.json5").write_text(text)
+        cluster.start()
+        User(cluster, "anna").post("hello")
