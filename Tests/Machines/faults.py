@@ -67,7 +67,8 @@ class Browser:
         """The first of these two new users writes to the second."""
         sender, recipient = (self.sign_in(name, output) for name, output in outputs.items())
         direct = {"kind": "direct", "user": recipient["user"]}
-        path = f"/v1/chats/{self.call('POST', '/v1/chats', direct, sender['token'])['chat']}/messages"
+        chat = self.call("POST", "/v1/chats", direct, sender["token"])["chat"]
+        path = f"/v1/chats/{chat}/messages"
         text = self.private["the text"] = secrets.token_urlsafe()
         self.call("POST", path, message(text), sender["token"])
         assert self.call("GET", path, token=recipient["token"])["entries"][-1]["text"] == text
@@ -152,9 +153,9 @@ class Machines:
         browser.chat(self.create_accounts("cleo", "dan"))
         capture.stop()
         missed = browser.private.keys() - capture.found(browser.private)
-        assert not missed, f"the capture misses {sorted(missed)} in plain text, so it proves nothing"
+        assert not missed, f"the capture misses {sorted(missed)} even in plain text"
         assert capture.without_tls(8081), "the capture takes plain text for TLS"
-        print(f"with a trusted network, the capture finds all {len(browser.private)} private values")
+        print(f"in plain text, the capture finds all {len(browser.private)} private values")
 
     def start_senders(self) -> None:
         """They register, and speak plain text from the network that `expect_leak` has listed."""
