@@ -15,6 +15,9 @@ class Timeline(unittest.TestCase):
     def test_a_late_page_does_not_replace_newer_entries(self):
         self.run_script("timeline.mjs")
 
+    def test_a_client_follows_no_node_into_plain_text(self):
+        self.run_script("addresses.mjs")
+
     def test_streamed_answers_survive_a_bad_network_and_bad_input(self):
         self.run_script("streams.mjs")
 

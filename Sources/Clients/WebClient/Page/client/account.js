@@ -7,6 +7,9 @@ const KNOWN_NODES_MAXIMUM = 8;
 /** A refresh token is valid for 30 days. */
 const REFRESH_OLD_MILLISECONDS = 29 * 86_400_000;
 
+/** Whether requests to this address cross a network in plain text. */
+const isExposed = (url) => /^http:\/\/(?!(localhost|127(\.\d+){3}|\[::1\])([:/]|$))/i.test(url);
+
 /** The log-in of this device: its tokens, and the nodes that it knows. */
 export class Account {
   hasKey = false;
@@ -35,7 +38,13 @@ export class Account {
 
   /** Addresses to try, the last good one first. */
   get nodes() {
-    return [...new Set([...(this.#state.nodes ?? []), ...this.#urls])];
+    const known = (this.#state.nodes ?? []).filter((url) => this.mayUse(url));
+    return [...new Set([...known, ...this.#urls])];
+  }
+
+  /** Nodes name each other by their own addresses, also to a client that came through a tunnel. */
+  mayUse(url) {
+    return !isExposed(url) || this.#urls.some(isExposed);
   }
 
   async logIn({ name, password, otp, register, assertion, exchange, key }) {

@@ -168,8 +168,9 @@ export class Connection {
     if (frame.op === "pong") {
       this.#refreshEarly(frame.time);
     } else if (frame.op === "goaway") {
-      this.#goaway = frame;
-      const urls = frame.url ? [frame.url.replace(/\/$/, "")] : this.#othersFirst();
+      const url = frame.url && this.#account.mayUse(frame.url) ? frame.url : undefined;
+      this.#goaway = { ...frame, url };
+      const urls = url ? [url.replace(/\/$/, "")] : this.#othersFirst();
       this.#searchAfter(frame.after_ms ?? 0, urls);
     } else {
       this.#report("frame", frame);
