@@ -126,7 +126,7 @@ class Machines:
         first, second, third = self.guests
         private = self.chat_through_tunnel()
         # These send the text, and a token that the operator has asked for, between the machines.
-        second.run(f"{CLUSTERCTL} backup /var/lib/rookery/backup")
+        second.run(f"{CLUSTERCTL} backup /var/tmp/backup")
         assert private["the text"] in second.run(f"{CLUSTERCTL} user export anna")
         issued = second.run(f"{CLUSTERCTL} token issue anna --node 1")
         private["the operator's token for anna"] = issued.strip()
