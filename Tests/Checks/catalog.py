@@ -254,8 +254,9 @@ def platform_parts() -> Iterator[Part]:
     chart = "scripts/test kubernetes --built"
     gates = {"chart": chart, "default-gates": f"{chart} --default-gates"}
     yield long("kubernetes", "the Helm chart on a real control plane", gates)
-    containers = "scripts/test containers"
-    yield long("containers", "the image and the chart on real kubelets", containers, (DEBIAN,))
+    containers = 'scripts/test containers --earlier "$releases/d6506c7f5"'
+    needs = (DEBIAN, LAST_RELEASE)
+    yield long("containers", "the image and the chart on real kubelets", containers, needs)
     yield Part("earlier-releases", "upgrades from them", upgrade_units())
     alerts = "need promtool; scripts/test nodes monitoring"
     yield long("alerts", "the metrics and alerts with promtool", alerts)
