@@ -43,7 +43,7 @@ public enum CopyRule: Hashable, Sendable {
     private static let shapeAndSurroundings: [Row] = [
         (.shape, "", "shards replicas"),
         (.shape, "nodes.", "id zone roles"),
-        (.leftOut(.ownPlace), "", "cluster stateDirectory secretDirectory seeds"),
+        (.leftOut(.ownPlace), "", "cluster stateDirectory secretDirectory seeds trustedNetworks"),
         (.leftOut(.ownPlace), "nodes.", "host bindHost adminHost clientURL dataDirectory"),
         (.leftOut(.ownPlace), "nodes.", "peerPort clientPort adminPort coordinationPort"),
         (.leftOut(.certificates), "", "tls"),

@@ -50,6 +50,9 @@ public struct UpgradeStatus: AdminShape {
     public var format: ClusterFormat
     /// Ascending.
     public var nodes: [Node]
+    /// Whether other machines can reach the answering node, and it runs without the key
+    /// `trustedNetworks`. Finishing the upgrade could then lock out its clients.
+    public var lacksTrustedNetworks: Bool = false
 
     public init(node: NodeID, isFenced: Bool, format: ClusterFormat, nodes: [Node]) {
         self.node = node
@@ -101,6 +104,7 @@ public struct UpgradeStatus: AdminShape {
     public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
+        if lacksTrustedNetworks { json.member("lacks_trusted_networks", true) }
         json.member("format", UInt64(format.rawValue))
         json.member("nodes", nodes)
     }
@@ -111,6 +115,7 @@ public struct UpgradeStatus: AdminShape {
         isFenced = try fields.flag("fenced")
         format = try fields.numbered("format")
         nodes = try fields.list("nodes")
+        lacksTrustedNetworks = try fields.flagIfAny("lacks_trusted_networks")
     }
 }
 

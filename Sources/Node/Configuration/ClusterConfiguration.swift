@@ -43,10 +43,10 @@ public struct ClusterConfiguration: Sendable {
     /// Whether `tls.required` names the port. That counts only until the upgrade is finished.
     public func requiresTLS(on port: NodePort) -> Bool { tls?.required.contains(port) == true }
 
-    /// The nodes whose client, admin or coordination port other machines can reach.
-    public var nodesBeyondLoopback: [NodeID] {
-        nodes.filter { ![$0.bindHost ?? $0.host, $0.adminHost].allSatisfy(HostName.isLoopback) }
-            .map(\.id)
+    /// Whether other machines can reach the node's ports, and the file does not say which to trust.
+    public func lacksTrustedNetworks(for id: NodeID) -> Bool {
+        guard !trustedNetworks.isGiven, let node = node(id) else { return false }
+        return ![node.bindHost ?? node.host, node.adminHost].allSatisfy(HostName.isLoopback)
     }
 
     /// The scheme with which a browser reaches the node's admin port.

@@ -48,6 +48,9 @@ public struct NewCluster: Sendable {
               nodes: [
             \(nodes.joined(separator: "\n"))
               ],\(Self.mergeRate(sharedBy: nodesPerHost))
+              // Apps and proxies on other machines need TLS (the section "tls"), unless their
+              // network is listed here, such as "10.0.0.0/24".
+              trustedNetworks: [],
               gateway: { connectionsMaximum: \(Self.connectionsMaximum) },
               // With true, anybody who reaches a client port can make an account. With false, you
               // make them: "clusterctl user create NAME".

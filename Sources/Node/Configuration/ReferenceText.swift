@@ -188,14 +188,18 @@ public enum ReferenceText {
             },
           ],
 
-          // With this section every port accepts TLS beside plain text, and clients are sent to
-          // "https" addresses. The files are in PEM, and are read again when they change.
+          // The networks that may use plain HTTP, the coordination port and X-Forwarded-For, up to
+          // 256, such as ["10.0.0.0/24", "2001:db8::5"]. A node always trusts its own machine.
+          // SIGHUP reloads the list.
+          trustedNetworks: [],
+
+          // With this section apps, browsers and Prometheus can use TLS, and clients are sent to
+          // "https" addresses. The files are in PEM, and are read again when they change. Nodes and
+          // clusterctl encrypt their traffic without it.
           // tls: {
           //   certificate: "tls/node.pem",  // this machine's, then the intermediate ones
           //   key: "tls/node.key",          // without a passphrase
           //   authority: "tls/ca.pem",      // who signs the nodes; default: the system's list
-          //   // The ports that refuse plain text. Nodes and clusterctl use TLS only for these.
-          //   required: ["client", "admin", "coordination", "peer"],  // default: []
           // },
 
           // Addresses to which events are posted, up to 8. Default: []. For example:

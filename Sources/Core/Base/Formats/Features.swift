@@ -183,8 +183,8 @@ extension Feature {
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }
-    /// Nodes connect to each other with TLS and a pre-shared key. Before, they used plain text, or
-    /// certificates if `tls.required` had `peer`.
+    /// Nodes connect to each other with TLS and a pre-shared key, and other machines need TLS or a
+    /// place in `trustedNetworks`. Before, all used plain text unless `tls.required` forbade it.
     @inlinable public static var keyedLinks: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if
     /// they may see the user's presence. Before, `offline` and delivery receipts told them.
@@ -192,7 +192,4 @@ extension Feature {
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
     /// got it, unless the cluster confined users to their chats.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
-    /// Other machines need TLS, or a place in `trustedNetworks`. Before, a port accepted plain text
-    /// from everywhere, unless `tls.required` named it.
-    @inlinable public static var trustedNetworks: Self { Self(since: .eighth) }
 }

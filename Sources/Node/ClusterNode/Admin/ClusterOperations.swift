@@ -110,7 +110,9 @@ struct ShowUpgrade: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [respond(node.upgradeStatus)]
+        var status: UpgradeStatus = node.upgradeStatus
+        status.lacksTrustedNetworks = node.vitals.lacksTrustedNetworks
+        return [respond(status)]
     }
 }
 

@@ -37,12 +37,9 @@ extension NodeInstance {
         return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
     }
 
-    /// Whether nodes and clients of the previous release may still depend on plain text. The node
-    /// then dials without the pre-shared key, and trusts all networks.
-    ///
-    /// That release serves its own format and the one before it. A lower format is no sign of such
-    /// neighbours: a new node has one too, until it has read the tables.
-    public var keepsOldConnectionRules: Bool {
+    /// Whether the disk has a format that the previous release serves: its own, or the one before
+    /// it. A new node has a lower one until it has read the tables.
+    public var hasFormatOfPreviousRelease: Bool {
         let format: ClusterFormat = diskFormat
         return !format.has(.keyedLinks)
             && format.rawValue >= ClusterFormat.oldestServed.rawValue - 1

@@ -22,6 +22,8 @@ public struct NodeVitals: Sendable {
     /// A sentence for each reason why this node would not start again or not rejoin, with its
     /// files as they are now.
     public var restartObstacles: [String] = []
+    /// Whether the node needs the key `trustedNetworks` before the upgrade can be finished.
+    public var lacksTrustedNetworks: Bool = false
     /// Ascending by name. An optional secret that the node lacks is left out.
     public var secrets: [SecretInUse] = []
 

@@ -34,6 +34,8 @@ extension NodeShell {
         vitals.cpu = ProcessorClock.ofThisProcess()
         vitals.syncs = disk.syncs
         vitals.restartObstacles = fileWatch.restartObstacles
+        vitals.lacksTrustedNetworks =
+            keepsOldRules && configuration.lacksTrustedNetworks(for: settings.node)
         handle(.vitalsMeasured(vitals))
     }
 

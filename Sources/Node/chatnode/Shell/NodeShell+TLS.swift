@@ -13,11 +13,15 @@ extension NodeShell {
     /// before that, so a leader never lacks two followers at once.
     private static var redialInterval: Duration { .milliseconds(250) }
 
+    /// Whether nodes and clients of the previous release may still depend on plain text. The node
+    /// then dials without the pre-shared key, and trusts all networks.
+    var keepsOldRules: Bool { knowsFormat && node.hasFormatOfPreviousRelease }
+
     // MARK: Accepted connections
 
     /// Whether the connection comes from this machine, or from one of `trustedNetworks`.
     func isTrusted(_ connection: ShellConnection) -> Bool {
-        guard !node.keepsOldConnectionRules else { return true }
+        guard !keepsOldRules else { return true }
         guard let source = connection.transport.socket.peerAddress,
             let target = connection.transport.socket.localAddress
         else { return false }
@@ -36,18 +40,19 @@ extension NodeShell {
                 orAs: certificates?.identity, tickets: tickets)
         }
         let usesTLS = connection.transport.tls != nil
-        let lacksRequiredTLS =
-            !usesTLS && configuration.requiresTLS(on: connection.port)
-            && node.keepsOldConnectionRules
-        if connection.speaksHTTP {
-            if lacksRequiredTLS || !isTrusted(connection), connection.phase == .open {
-                let client = UntrustedClient(host: connection.host ?? "?", usesTLS: usesTLS)
-                handle(.clientDistrusted(connection.id, client))
+        var untrusted: UntrustedClient?
+        if !usesTLS, configuration.requiresTLS(on: connection.port), keepsOldRules {
+            guard connection.speaksHTTP else {
+                reportTLS("plain text, but the port requires TLS", of: connection)
+                drop(connection)
+                return false
             }
-        } else if lacksRequiredTLS {
-            reportTLS("plain text, but the port requires TLS", of: connection)
-            drop(connection)
-            return false
+            untrusted = .lacksRequiredTLS
+        } else if connection.speaksHTTP, !isTrusted(connection) {
+            untrusted = usesTLS ? .encrypted : .plain(host: connection.host ?? "?")
+        }
+        if let untrusted, connection.phase == .open {
+            handle(.clientDistrusted(connection.id, untrusted))
         }
         if connection.releaseHeld() || connection.phase == .draining { markDirty(connection) }
         return true
@@ -58,7 +63,7 @@ extension NodeShell {
     /// The stored format alone chooses how to dial. Nothing is tried first, so the network cannot
     /// force a link into plain text.
     func beginTLS(dialling host: String, over connection: ShellConnection) throws(TLSFailure) {
-        guard node.keepsOldConnectionRules else {
+        guard keepsOldRules else {
             connection.transport.tls = try TLSSession(offering: clusterKey)
             return
         }
@@ -73,7 +78,7 @@ extension NodeShell {
     func replaceOldLink(at now: Instant) {
         guard !oldLinks.isEmpty, nextRedial <= now else { return }
         nextRedial = now + Self.redialInterval
-        guard !node.keepsOldConnectionRules, let id = oldLinks.popFirst(),
+        guard !keepsOldRules, let id = oldLinks.popFirst(),
             let connection = connections[id]
         else { return }
         let wasConnecting = connection.phase == .connecting

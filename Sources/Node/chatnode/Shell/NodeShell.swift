@@ -65,6 +65,9 @@ final class NodeShell {
     /// The connections that this node has dialled without `clusterKey`, during an upgrade.
     var oldLinks: Set<ConnectionID> = []
     var nextRedial = Instant(nanoseconds: 0)
+    /// False while a node that began without data catches up. It replays the cluster's earlier
+    /// formats meanwhile, and must not take them for the present one.
+    var knowsFormat = false
     var fileWatch: FileWatch
     let signals: ProcessSignals
     /// The queue through which all worker threads report to this one.
@@ -221,6 +224,7 @@ final class NodeShell {
         listeners = try settings.addresses.map { (port, address) throws(ShellFailure) in
             try Listener(port, on: address)
         }
+        knowsFormat = node.hasFormatOfPreviousRelease
     }
 
     private static func hookWorkers(
@@ -403,7 +407,8 @@ final class NodeShell {
     private func lookAtFiles(at now: Instant) {
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
-        fileWatch.ask(at: now, needsOldLinks: node.keepsOldConnectionRules)
+        if !node.isFenced { knowsFormat = true }
+        fileWatch.ask(at: now, needsOldLinks: keepsOldRules)
         watchdog.signs.post(.running)
         disk.isStalled = !node.diskStalls.isEmpty
         if disk.beginMeasurement() { handle(.diskProgressed(.measurementBegan)) }

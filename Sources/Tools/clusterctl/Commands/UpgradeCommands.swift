@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import Configuration
 
 /// `clusterctl upgrade`
 struct UpgradeCommand: Command {
@@ -12,7 +11,8 @@ struct UpgradeCommand: Command {
             The format says how logs, snapshots, commands, frames and tables are written. All nodes
             are asked; the newest answer of a node that is not fenced is shown. Exits with 1 if only
             fenced nodes answer. JSON: {node, fenced, format, nodes: [{node, formats: [oldest,
-            newest], version}]}. A node that is not registered has null as formats, and no version.
+            newest], version}], lacks_trusted_networks?}. A node that is not registered has null as
+            formats, and no version.
             """)
 
     private static let columns: [Table.Column] = [
@@ -68,7 +68,7 @@ struct UpgradeBeginCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        try order.send(to: AdminRoutes.beginUpgrade, options, &console) { _, _ in }
+        try order.send(to: AdminRoutes.beginUpgrade, options, &console) { _ in }
     }
 }
 
@@ -82,8 +82,8 @@ struct UpgradeFinishCommand: Command {
             Do this when all nodes run the new program and it works well: older programs cannot open
             the data afterwards. Rejected while a node of the cluster is not registered or
             does not support the format; the answer names it. Also rejected while the cluster waits in
-            an old format: see "clusterctl help upgrade begin". If other machines can reach a node, the
-            file must have "trustedNetworks". Does nothing if the newest format is in force, so it is
+            an old format: see "clusterctl help upgrade begin". A node that other machines can reach
+            must have read "trustedNetworks". Does nothing if the newest format is in force, so it is
             safe to repeat. A node that was left out stays in the cluster until
             "clusterctl node remove", and can return only with the new program.
             JSON: as for "clusterctl upgrade".
@@ -103,19 +103,15 @@ struct UpgradeFinishCommand: Command {
 
     /// The new format locks out plain text from other machines. So the operator must first have
     /// said which networks need it, even if none does.
-    private static func checkNetworks(_ endpoints: AdminEndpoints, _ format: ClusterFormat?)
-        throws(ControlFailure)
-    {
-        let exposed: [NodeID] = endpoints.configuration.nodesBeyondLoopback
-        guard let file = endpoints.file, format?.has(.keyedLinks) != true, !exposed.isEmpty,
-            !endpoints.configuration.trustedNetworks.isGiven
-        else { return }
+    private static func checkNetworks(of statuses: [UpgradeStatus]) throws(ControlFailure) {
+        let nodes: [String] = statuses.filter(\.lacksTrustedNetworks).map { "\($0.node)" }
+        guard !nodes.isEmpty else { return }
         throw .bad(
-            "nothing was done, because other machines can reach"
-                + " \(exposed.map(\.description).joined(separator: ", ")), and \(file) has no"
-                + " \"trustedNetworks\". After the upgrade, only the networks in that list may use"
-                + " plain HTTP or the coordination port. Write it into each node's file, such as"
-                + " [\"10.0.0.0/24\"] or [], and reload the nodes")
+            "nothing was done, because other machines can reach \(nodes.joined(separator: ", ")),"
+                + " and the configuration in force there has no \"trustedNetworks\". After the"
+                + " upgrade, only the networks in that list may use plain HTTP or the coordination"
+                + " port. Write it into each node's file, such as [\"10.0.0.0/24\"] or [], and"
+                + " reload the nodes")
     }
 }
 
@@ -134,15 +130,16 @@ extension UpgradeOrder {
 
     /// Gives the order, and prints the format that the cluster writes afterwards.
     ///
-    /// - Parameter check: gets the present format, and throws to prevent the order.
+    /// - Parameter check: gets each node's status, and throws to prevent the order.
     fileprivate func send(
         to route: AdminRoute<UpgradeOrder, UpgradeStatus>, _ options: GlobalOptions,
         _ console: inout some Console,
-        after check: (AdminEndpoints, ClusterFormat?) throws(ControlFailure) -> Void
+        after check: ([UpgradeStatus]) throws(ControlFailure) -> Void
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        let before = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
-        try check(endpoints, before)
+        let statuses = try TableResponses(endpoints.widened, AdminRoutes.upgrade())
+        let before = statuses.best?.format
+        try check(statuses.responses.answered.map(\.value))
         switch try endpoints.askLeader(route(self)) {
         case .success(let upgrade):
             let isNew = before.map { $0 < upgrade.format } ?? true

@@ -14,7 +14,7 @@ import Testing
 
     private mutating func connect(usesTLS: Bool) -> ConnectionID {
         let connection = rig.connect(from: "192.0.2.2")
-        let client = UntrustedClient(host: "192.0.2.2", usesTLS: usesTLS)
+        let client = usesTLS ? UntrustedClient.encrypted : .plain(host: "192.0.2.2")
         rig.act { $0.clientDistrusted(connection, client, at: $1, into: &$2) }
         return connection
     }

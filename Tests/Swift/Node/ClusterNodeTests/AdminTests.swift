@@ -49,7 +49,7 @@ struct AdminTests {
     func untrusted(path: String, token: String, status: Int) throws {
         var cluster = try Cluster(1, shards: 1)
         let socket = cluster.connect(0, .admin)
-        let client = UntrustedClient(host: "192.0.2.2", usesTLS: false)
+        let client = UntrustedClient.plain(host: "192.0.2.2")
         cluster.tell(0, .clientDistrusted(socket.connection, client))
         cluster.send(
             Bytes("GET \(path) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"),
