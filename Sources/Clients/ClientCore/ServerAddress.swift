@@ -54,10 +54,16 @@ public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Parses the `url` of another node, which this node has named. Nil if only one of the two
-    /// addresses uses TLS, so that a node cannot make the client send its token unencrypted.
+    /// addresses uses TLS, so that a node cannot make the client send its token unencrypted. For the
+    /// same reason, plain text that stays on this machine, as through a tunnel, must go on doing so.
     public func sibling(at url: String?) -> ServerAddress? {
         guard let other = url.flatMap(Self.init(url:)), other.usesTLS == usesTLS else { return nil }
-        return other
+        return usesTLS || !isLoopback || other.isLoopback ? other : nil
+    }
+
+    private var isLoopback: Bool {
+        ["localhost", "::1"].contains(host)
+            || host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." }
     }
 
     /// The request target for a path of the API.

@@ -358,5 +358,9 @@ struct ServerAddressTests {
         let address = try #require(ServerAddress(url: "https://a"))
         #expect(address.sibling(at: "https://b")?.host == "b")
         #expect(address.sibling(at: "http://b") == nil)
+        let tunnel = try #require(ServerAddress(url: "http://localhost:8081"))
+        #expect(tunnel.sibling(at: "http://127.0.0.1:8082")?.port == 8082)
+        #expect(tunnel.sibling(at: "http://10.0.0.2:8081") == nil)
+        #expect(tunnel.sibling(at: "http://127.example:8081") == nil)
     }
 }
