@@ -92,7 +92,6 @@ class Release(InstalledRelease):
         self.kubelet, self.chart = kubelet, CHART
         # A new replica has to copy runs, and that takes some seconds.
         settings = {
-            "accounts": {"openRegistration": True},
             "history": {"sealBytes": 16384},
             "replication": {"snapshotBytesPerSecondMaximum": 300_000, "keptEntries": 4},
             # An unoptimised node needs many seconds to prepare for the chart's 100,000 clients.

@@ -13,6 +13,7 @@ PAGES = ROOT / "Sources/Manual"
 sys.path.append(str(ROOT / "Tests/Nodes"))
 
 from harness.nodes import PASSWORD, PROGRAMS, Cluster, User
+from harness.people import Caller
 
 
 def needs(*tools):

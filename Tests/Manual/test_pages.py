@@ -8,7 +8,7 @@ import unittest
 from urllib.parse import urldefrag, urljoin
 from urllib.request import urlopen
 
-from manual import PAGES, ROOT, Cluster, User, follow, log_in, needs, page, section, url
+from manual import PAGES, ROOT, Caller, Cluster, User, follow, log_in, needs, page, section, url
 
 
 @functools.cache
@@ -73,7 +73,8 @@ class Pages(unittest.TestCase):
 class Recipes(unittest.TestCase):
     @needs("curl", "node")
     def test_a_visitor_reads_a_channel_and_keeps_the_account(self):
-        cluster = self.enterContext(Cluster(accounts={"appKeys": ["site"]}))
+        accounts = {"appKeys": ["site"], "openRegistration": False}
+        cluster = self.enterContext(Cluster(accounts=accounts))
         cluster.start()
         export = f"```sh\nexport SECRETS='{cluster.secrets}'\n```\n"
         recipes = page("recipes", cluster)
@@ -83,7 +84,7 @@ class Recipes(unittest.TestCase):
             import { visitorAssertion } from "./visitors.mjs";
             const session = {};
             console.log(...[session, session, {}].map(visitorAssertion));""")
-        anna = User(cluster, "anna")
+        anna = Caller(cluster)
         first, again, other = (
             anna.call("POST", "/v1/sessions", {"assertion": assertion})["user"]
             for assertion in follow(export + "```sh\nnode visits.mjs\n```", cluster).split()
