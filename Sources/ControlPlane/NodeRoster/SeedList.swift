@@ -15,6 +15,9 @@ struct SeedList: Sendable {
         case other
         /// The address has closed this many connections in a row without an answer.
         case hangUps(Int)
+        /// The address has refused the cluster's secret once. One damaged packet in the TLS
+        /// handshake looks the same, so only a second refusal counts.
+        case firstRefusalOfSecret
         case refusal(NodeRefusal)
     }
 
@@ -62,6 +65,8 @@ struct SeedList: Sendable {
                 case (.reachedItself, _): .itself
                 case (.hungUp, .hangUps(let count)): .hangUps(count + 1)
                 case (.hungUp, _): .hangUps(1)
+                case (.otherSecret, .notAsked), (.otherSecret, .other), (.otherSecret, .hangUps):
+                    .firstRefusalOfSecret
                 case (.answered, _), (.otherCluster, _), (.otherSecret, _), (.failed, _):
                     refusal.map(Reply.refusal) ?? .other
                 }

@@ -199,7 +199,7 @@ public enum ReferenceText {
           // tls: {
           //   certificate: "tls/node.pem",  // this machine's, then the intermediate ones
           //   key: "tls/node.key",          // without a passphrase
-          //   authority: "tls/ca.pem",      // who signs the nodes; default: the system's list
+          //   authority: "tls/ca.pem",      // if it is private, to verify a renewed certificate
           // },
 
           // Addresses to which events are posted, up to 8. Default: []. For example:

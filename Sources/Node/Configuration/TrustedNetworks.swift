@@ -20,13 +20,15 @@ public struct TrustedNetworks: Hashable, Sendable {
             return
         }
         networks = list.elements.compactMap { element in
-            if case .text(let text) = element.content, let network = IPNetwork(text) {
-                return network
+            var found: String = element.content.kind
+            if case .text(let text) = element.content {
+                if let network = IPNetwork(text) { return network }
+                found = NewCluster.quoted(String(text.prefix(64)))
             }
             root.report(
                 element.line,
                 "\"trustedNetworks\" must list IP addresses, such as \"10.0.0.5\", or networks by"
-                    + " their first address, such as \"10.0.0.0/24\"")
+                    + " their first address, such as \"10.0.0.0/24\", and not \(found)")
             return nil
         }
     }

@@ -1,9 +1,8 @@
 public import Base
 
 /// Finds wrong clocks. Nodes compare their clocks themselves, but only over open connections. A
-/// clock that is years off makes its node refuse all TLS certificates, so that node has no
-/// connections, and blames the certificates. So the program that collects the nodes' status reports
-/// also compares the clocks.
+/// node without connections would not notice that its clock is years off, and would blame its
+/// certificate. So the program that collects the nodes' status reports also compares the clocks.
 extension ClusterSurvey {
     /// A clock that is off by no more than this is not reported: the nodes' times are in whole
     /// seconds, and so small an error breaks no connection.

@@ -213,7 +213,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "The times in its log are wrong, and it may refuse valid certificates. If most clocks"
                 + " are off, the times of messages are wrong too."
         case .versionsMixed: "What needs the new version stays off."
-        case .certificateEnds: "From its end on, new TLS connections to the node fail."
+        case .certificateEnds: "From its end on, apps and browsers cannot connect with TLS."
         case .backupOld: "A restore would lose everything since then."
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .checkFailing:

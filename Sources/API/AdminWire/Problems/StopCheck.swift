@@ -126,11 +126,9 @@ public struct StopCheck {
 
     // MARK: Starting again
 
-    /// Why these nodes could not join again after a stop. An expired certificate is one reason:
-    /// open connections outlive it, but a node that starts needs new ones.
+    /// Why these nodes could not join again after a stop.
     private func restartObstacles(for nodes: [NodeID]) -> [String] {
-        let blocked = found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }
-        return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)
+        found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }.map(\.what)
     }
 
     private func found(_ codes: ProblemCode...) -> [Problem] {

@@ -1,6 +1,7 @@
 import Admin
 import AdminWire
 import Base
+import Monitoring
 import ClusterRequests
 import MembershipWire
 

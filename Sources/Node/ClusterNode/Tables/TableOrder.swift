@@ -1,6 +1,7 @@
 import Admin
 import AdminWire
 import Base
+import Monitoring
 import Controller
 import Coordination
 import NodeReplicas
@@ -43,6 +44,10 @@ enum TableOrder: Sendable {
         }
         if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
+        }
+        guard step == .begin || !node.vitals.lacksTrustedNetworks else {
+            let message: String = UpgradeStatus.adviceOnNetworks(of: [node.plan.node])
+            return .answer(caller.refusal(409, "not_supported", message))
         }
         return .write(
             raising(status, tables, tree: node.replicas.tree), for: .format(goal, for: connection),

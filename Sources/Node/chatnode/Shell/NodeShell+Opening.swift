@@ -48,6 +48,7 @@ extension NodeShell {
         throws(SystemCallFailure)
     {
         printer.print(reason)
+        oldConnections.remove(connection.id)
         guard let end = delayOfRefusal() else { return }
         connection.phase = .refused
         connection.interest = connection.wantedInterest

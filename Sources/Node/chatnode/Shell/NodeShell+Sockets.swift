@@ -287,7 +287,7 @@ extension NodeShell {
         }
         connection.phase = .closed
         closing.cancel(connection.id)
-        if connection.port == .peer { oldLinks.remove(connection.id) }
+        oldConnections.remove(connection.id)
         do throws(SystemCallFailure) { try poll.remove(connection.transport.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }

@@ -9,19 +9,15 @@ import SystemIO
 /// TLS and plain text share each port. The first byte tells them apart, because no other protocol
 /// here begins with the first byte of TLS.
 extension NodeShell {
-    /// The time between the replacements of two links from before the upgrade. A link is back long
-    /// before that, so a leader never lacks two followers at once.
-    private static var redialInterval: Duration { .milliseconds(250) }
-
-    /// Whether nodes and clients of the previous release may still depend on plain text. The node
-    /// then dials without the pre-shared key, and trusts all networks.
-    var keepsOldRules: Bool { knowsFormat && node.hasFormatOfPreviousRelease }
-
     // MARK: Accepted connections
 
     /// Whether the connection comes from this machine, or from one of `trustedNetworks`.
+    /// During an upgrade all are, until it is finished.
     func isTrusted(_ connection: ShellConnection) -> Bool {
-        guard !keepsOldRules else { return true }
+        guard !keepsOldRules else {
+            oldConnections.clients.insert(connection.id)
+            return true
+        }
         guard let source = connection.transport.socket.peerAddress,
             let target = connection.transport.socket.localAddress
         else { return false }
@@ -70,26 +66,14 @@ extension NodeShell {
         if let trust = certificates?.trust {
             connection.transport.tls = try TLSSession(to: host, trusting: trust)
         }
-        oldLinks.insert(connection.id)
-    }
-
-    /// After the upgrade, closes the links that were dialled without the key, one at a time. The
-    /// node dials each again at once.
-    func replaceOldLink(at now: Instant) {
-        guard !oldLinks.isEmpty, nextRedial <= now else { return }
-        nextRedial = now + Self.redialInterval
-        guard !keepsOldRules, let id = oldLinks.popFirst(),
-            let connection = connections[id]
-        else { return }
-        let wasConnecting = connection.phase == .connecting
-        drop(connection)
-        if wasConnecting { handle(.peerDialFailed(id, wasRefused: false)) }
+        oldConnections.links.insert(connection.id)
     }
 
     // MARK: Failures
 
     func failTLS(of connection: ShellConnection, _ failure: TLSFailure) {
-        reportTLS("\(failure)", of: connection)
+        reportTLS(
+            failure.isWrongKey ? "the other side has another secret" : "\(failure)", of: connection)
         guard connection.port == .peer else { return drop(connection) }
         handle(
             failure.isWrongKey

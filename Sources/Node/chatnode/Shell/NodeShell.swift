@@ -62,9 +62,7 @@ final class NodeShell {
     /// The pre-shared keys of other nodes, and of `clusterctl`.
     let clusterKey: TLSKey
     let adminKey: TLSKey
-    /// The connections that this node has dialled without `clusterKey`, during an upgrade.
-    var oldLinks: Set<ConnectionID> = []
-    var nextRedial = Instant(nanoseconds: 0)
+    var oldConnections = OldConnections()
     /// False while a node that began without data catches up. It replays the cluster's earlier
     /// formats meanwhile, and must not take them for the present one.
     var knowsFormat = false
@@ -389,7 +387,7 @@ final class NodeShell {
     private func runTurn(_ ready: [EventPoll.Ready]) throws(SystemCallFailure) {
         let now = SystemClock.instant()
         lookAtFiles(at: now)
-        replaceOldLink(at: now)
+        reviewOldConnections(at: now)
         if !postponed.isEmpty { (dirty, postponed) = (postponed + dirty, []) }
         reportBacklogs()
         for report in disk.takeReports() { handle(message: ShellMessage(report)) }

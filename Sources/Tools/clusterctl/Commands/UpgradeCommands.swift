@@ -102,16 +102,12 @@ struct UpgradeFinishCommand: Command {
     }
 
     /// The new format locks out plain text from other machines. So the operator must first have
-    /// said which networks need it, even if none does.
+    /// said which networks need it, even if none does. The node that takes the order checks only
+    /// itself.
     private static func checkNetworks(of statuses: [UpgradeStatus]) throws(ControlFailure) {
-        let nodes: [String] = statuses.filter(\.lacksTrustedNetworks).map { "\($0.node)" }
+        let nodes: [NodeID] = statuses.filter(\.lacksTrustedNetworks).map(\.node)
         guard !nodes.isEmpty else { return }
-        throw .bad(
-            "nothing was done, because other machines can reach \(nodes.joined(separator: ", ")),"
-                + " and the configuration in force there has no \"trustedNetworks\". After the"
-                + " upgrade, only the networks in that list may use plain HTTP or the coordination"
-                + " port. Write it into each node's file, such as [\"10.0.0.0/24\"] or [], and"
-                + " reload the nodes")
+        throw .refused(UpgradeStatus.adviceOnNetworks(of: nodes), code: "not_supported")
     }
 }
 

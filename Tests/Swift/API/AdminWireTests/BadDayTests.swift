@@ -246,7 +246,8 @@ struct BadDayTests {
         #expect(try cluster.obstacles(to: 2) == ["n2: the key is missing"])
         #expect(try cluster.obstacles(to: 1).isEmpty)
         cluster.see(.certificateEnds, at: 2, "it ended", isCritical: true)
-        #expect(try cluster.obstacles(to: 1) == ["n2: it ended"])
+        // Nodes connect to each other without certificates.
+        #expect(try cluster.obstacles(to: 1).isEmpty)
         #expect(try cluster.problems().contains("critical certificate_ends: n2: it ended"))
     }
 

@@ -120,6 +120,14 @@ struct RosterKeeperTests {
         #expect(node.directives == (refusal.map { [.refuse($0)] } ?? []))
     }
 
+    @Test("one refusal of the secret does not end a joining node")
+    func damagedHandshake() {
+        var node = Caller(seeds: ["a:1"])
+        var results: [PeerCallResult] = [.otherSecret]
+        node.call(times: 5) { _ in results.popLast() ?? .failed }
+        #expect(results.isEmpty && node.directives == [])
+    }
+
     @Test(
         "a member ends only if all seeds but itself prove another id",
         arguments: [
