@@ -76,7 +76,7 @@ extension TestGroup {
         }
     }
 
-    /// Checks the digests in memory, after a restart, after a flush and after a purge.
+    /// Checks the digests in memory, and after a restart, a flush, a split and a purge.
     fileprivate mutating func expectForEver(_ expected: [UInt64], word: Bytes) throws {
         try expectEverywhere(expected, word: word)
         try restart(isFlushed: false)
@@ -84,6 +84,11 @@ extension TestGroup {
         flush()
         try expectEverywhere(expected, word: word)
         try restart(isFlushed: false)
+        try expectEverywhere(expected, word: word)
+        let isLow: Bool = PartitionID.of(chat: Self.chat).rawValue < 512
+        let half: PartitionRange = isLow ? 0..<512 : 512..<1_024
+        machine = machine.successor(GroupShare(machine.group, partitions: half))
+        machine.follow(rules)
         try expectEverywhere(expected, word: word)
         #expect(try apply(.purge) == .marked)
         try purge()
