@@ -535,7 +535,7 @@ check("a deleted chat takes its row, counts, threads and drafts with it", async 
 check("the types declare exactly the members that a client has", async () => {
   const { anna, chat } = await pair();
   const types = readFileSync("node_modules/rookery-client/client.d.ts", "utf8");
-  const internal = ["constructor", "restore", "add"];
+  const internal = ["constructor", "restore", "add", "locate"];
   const parts = { ...anna, client: anna, timeline: anna.open(chat) };
   parts.thread = anna.openThread(chat, 1);
   delete parts.user;

@@ -2,7 +2,7 @@ public import Base
 import ChatTypes
 public import ChatWire
 public import Credentials
-import MembershipWire
+public import MembershipWire
 public import MessageWire
 public import Settings
 
@@ -116,18 +116,15 @@ public struct OperationFactory: Sendable {
 
     // MARK: - Frames and messages
 
-    public static func operation(
-        for frame: GetFrame, of user: UserID, reach: AccountReach
-    ) -> any RunningOperation {
-        let viewer: Viewer = Viewer(user, needsSharedChat: reach == .sharedChat)
+    public static func operation(for frame: GetFrame, of viewer: Viewer) -> any RunningOperation {
         let filter = PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads)
         return ReadPage(
             frame.chat, frame.position, limit: frame.limit, filter, for: viewer,
             wantsPeople: frame.wantsPeople)
     }
 
-    public static func operation(for frame: SyncFrame, of user: UserID) -> any RunningOperation {
-        ListChats(of: user, ChatList(cursor: frame.cursor, limit: frame.limit))
+    public static func operation(for frame: SyncFrame, of viewer: Viewer) -> any RunningOperation {
+        ListChats(of: viewer, ChatList(cursor: frame.cursor, limit: frame.limit))
     }
 
     /// The operation that gives a post its `client_id`.

@@ -72,12 +72,14 @@ extension MembershipMachine {
     }
 
     private func sharesChat(_ one: Int, with viewer: Viewer, besides ignored: ChatID?) -> Bool {
-        guard let other: Int = index(of: viewer.user) else {
-            // The viewer's account is in another group, so the query has brought its chats along.
-            return viewer.chats?.contains { $0 != ignored && users[one].isListed($0) } ?? false
+        // If the viewer's account is in another group, the query has brought its chats along.
+        let viewers: [ChatID] = index(of: viewer.user).map { users[$0].chats } ?? viewer.chats ?? []
+        let own: [ChatID] = users[one].chats
+        let (fewer, more): ([ChatID], [ChatID]) =
+            own.count < viewers.count ? (own, viewers) : (viewers, own)
+        return fewer.contains { chat in
+            let place: Int = more.lowerBound(of: chat)
+            return chat != ignored && place < more.count && more[place] == chat
         }
-        let (fewer, more): (Int, Int) =
-            users[one].chats.count < users[other].chats.count ? (one, other) : (other, one)
-        return users[fewer].chats.contains { $0 != ignored && users[more].isListed($0) }
     }
 }

@@ -55,7 +55,7 @@ struct ChatList: Sendable {
     /// Builds the page, with a row for each chat of `found.heads` that fits. Also returns the users
     /// whose profiles the caller must add to it.
     ///
-    /// - Parameter user: the owner of the list; nil if the caller may see every profile.
+    /// - Parameter user: the owner of the list; nil unless the caller's `Viewer` has a `scope`.
     func page(of found: ListedChats, for user: UserID?) -> (page: Page, people: [UserID]) {
         var people = HashTable<UserID, Bool>()
         var rows = JSONWriter(reserving: 512 * found.heads.count)
@@ -80,7 +80,7 @@ struct ChatList: Sendable {
             if let sender = plain?.from { people[sender] = true }
             // Anybody can open a direct chat with any id, and that notifies nobody. So the user who
             // has done so gets the other's profile only with the first message.
-            if row.ord == 0, row.kind == .direct, let user, last?.from ?? user == user {
+            if row.ord == 0, row.kind == .direct, let user, (last?.from ?? user) == user {
                 people[user] = true
                 if let sender = head.settings.requestedBy { people[sender] = true }
             } else {

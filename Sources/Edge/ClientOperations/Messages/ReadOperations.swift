@@ -86,8 +86,8 @@ struct ListChats: Operation {
         "listChats", query: ["cursor?": .cursor, "limit?": .limit],
         answers: [200: .conversationPage])
     private let user: UserID
-    /// Whether the caller is a server key or an operator, who may see every profile.
-    private var namesAll: Bool = false
+    /// Whether the caller gets a stranger's profile by id only through a relation.
+    private let hasScope: Bool
     private var list: ChatList
     /// Whether the client's cursor was too old, so that the list starts over and tells the client
     /// to load everything anew.
@@ -97,15 +97,15 @@ struct ListChats: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         self.init(
-            of: request.user,
+            of: request.viewerOfIDs,
             ChatList(
                 cursor: try request.query.value(of: "cursor"),
                 limit: try Page.clamped(try request.query.number("limit"))))
-        namesAll = !request.hasUsersToken
     }
 
-    init(of user: UserID, _ list: ChatList) {
-        self.user = user
+    init(of viewer: Viewer, _ list: ChatList) {
+        user = viewer.user
+        hasScope = viewer.scope != nil
         self.list = list
     }
 
@@ -119,7 +119,7 @@ struct ListChats: Operation {
             isReset = true
             return start()
         }
-        var (page, people) = list.page(of: found, for: namesAll ? nil : user)
+        var (page, people) = list.page(of: found, for: hasScope ? user : nil)
         page.rest.isReset = isReset
         let accepted = found.heads.indices.filter { row in
             guard let settings = found.settings[found.heads[row].chat] else { return false }
@@ -156,6 +156,8 @@ struct ReadPage: Operation {
     /// Whether the page comes with the profiles of its users, which is the only way to a former
     /// member's name. It costs a look-up, so only a confined caller gets them without asking.
     private let namesUsers: Bool
+    /// Whether the caller gets a stranger's profile by id only through a relation.
+    private let hasScope: Bool
     /// The finished page, while the profiles of its users are looked up.
     private var unnamed: (page: EntryPage, entries: [EncodedEntry])?
 
@@ -171,7 +173,7 @@ struct ReadPage: Operation {
             isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
         self.init(
             try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
-            for: request.viewer, wantsPeople: try query.flag("people"))
+            for: request.viewerOfIDs, wantsPeople: try query.flag("people"))
         reader = request.chatReader
     }
 
@@ -182,6 +184,7 @@ struct ReadPage: Operation {
         let user: UserID = viewer.user
         self.chat = chat
         namesUsers = wantsPeople || viewer.needsSharedChat
+        hasScope = viewer.scope != nil
         reader = ChatReader(user: user)
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
         query =
@@ -231,16 +234,16 @@ struct ReadPage: Operation {
         let page = EntryPage(entries: [], head: head)
         guard namesUsers, !entries.isEmpty else { return end(with: page, entries) }
         unnamed = (page, entries)
-        return .ask(.lookUp(.people(Self.users(in: entries), for: user)))
+        return .ask(.lookUp(.people(users(in: entries), for: user)))
     }
 
     /// The authors come first, because a look-up returns a limited number of profiles. Mentions do
     /// not count: a message can mention any id, which would reveal everybody's name. Neither do
     /// those with whom a chat was opened, until it has a message: see `ChatList.page`.
-    private static func users(in entries: [EncodedEntry]) -> [UserID] {
+    private func users(in entries: [EncodedEntry]) -> [UserID] {
         let authors: Set<UserID> = Set(entries.map(\.from))
-        let hasMessage: Bool = entries.contains { $0.kind == .message }
-        let others: [UserID] = entries.filter { hasMessage || $0.seq.rawValue > 1 }
+        let namesFirst: Bool = !hasScope || entries.contains { $0.kind == .message }
+        let others: [UserID] = entries.filter { namesFirst || $0.seq.rawValue > 1 }
             .flatMap(\.otherUsers)
         let all: [UserID] = authors.sorted() + Set(others).subtracting(authors).sorted()
         return Array(all.prefix(MembershipBounds.peopleMaximum))

@@ -1,7 +1,7 @@
-import Base
+public import Base
 import ChatWire
-import MembershipWire
-import Settings
+public import MembershipWire
+public import Settings
 
 // Which other users the caller may find and contact. The setting `accounts.reach` decides that.
 extension OperationRequest {
@@ -11,13 +11,10 @@ extension OperationRequest {
     /// The caller, for a query whose answer depends on whom the caller may find.
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
 
-    /// False for a server key, also in its session, and for an operator's view of a user.
-    var hasUsersToken: Bool { serverKey == nil && identity.epoch != nil }
-
     /// The caller, for a query about ids that the caller has chosen, perhaps by counting.
     var viewerOfIDs: Viewer {
-        guard !isConfined, hasUsersToken, format.has(.privateProfiles) else { return viewer }
-        return Viewer(user, scope: hasDirectory ? .relatedOrListed : .related)
+        guard serverKey == nil else { return viewer }
+        return identity.viewerOfIDs(reach: reach, hasDirectory: hasDirectory, in: format)
     }
 
     /// Refuses the call if `isConfined`. Use it for calls that would bring users together without
@@ -44,6 +41,19 @@ extension OperationRequest {
     /// Whether a chat that the caller begins can be a chat request, which the other user has to
     /// accept. Chats that a server key creates need no consent.
     var asksForConsent: Bool { serverKey == nil }
+}
+
+extension Identity {
+    /// This caller, for a query about ids. A server key in its session and an operator's view of a
+    /// user have no `epoch`, and get no `scope`.
+    public func viewerOfIDs(
+        reach: AccountReach, hasDirectory: Bool, in format: ClusterFormat
+    ) -> Viewer {
+        guard reach != .sharedChat, epoch != nil, format.has(.privateProfiles) else {
+            return Viewer(user, needsSharedChat: reach == .sharedChat)
+        }
+        return Viewer(user, scope: hasDirectory ? .relatedOrListed : .related)
+    }
 }
 
 extension ErrorReport {

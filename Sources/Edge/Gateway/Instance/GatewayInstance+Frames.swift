@@ -2,6 +2,7 @@ import Base
 import ChatWire
 import ClientOperations
 import ClusterRequests
+import MembershipWire
 import MessageWire
 import Settings
 
@@ -165,12 +166,12 @@ extension GatewayInstance {
         case .get(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let read = OperationFactory.operation(for: frame, of: user, reach: settings.reach)
+            let read = OperationFactory.operation(for: frame, of: viewer(identity))
             if let result = start(read, for: context) { answerFrame(context, result) }
         case .sync(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let list = OperationFactory.operation(for: frame, of: user)
+            let list = OperationFactory.operation(for: frame, of: viewer(identity))
             if let result = start(list, for: context) { answerFrame(context, result) }
         case .mark(let frame):
             let mark = Mark(
@@ -189,6 +190,10 @@ extension GatewayInstance {
         case .signal(let signal, let users): passOn(signal, to: users, from: connection)
         case .hello, .ping, .unknown: break
         }
+    }
+
+    private func viewer(_ identity: Identity) -> Viewer {
+        identity.viewerOfIDs(reach: settings.reach, hasDirectory: settings.hasDirectory, in: format)
     }
 
     /// An HTTP call over the WebSocket.

@@ -292,7 +292,7 @@ export class Chats {
     if (frame.kind !== "message") return;
     const { kind, users } = this.get(frame.chat) ?? {};
     // With the first message, the first entry of a direct chat names the other user.
-    if (kind === "direct") events.emit("entries read", [{ ...frame, seq: 1, users }]);
+    if (kind === "direct") this.#people.locate(users, { chat: frame.chat, at: 1 });
     if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq, kind);
     events.emit("message", frame);
   }

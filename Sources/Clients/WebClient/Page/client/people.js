@@ -25,8 +25,8 @@ export class People {
     this.#fetchSoon = coalesced(events, 100, () => this.#fetchWanted());
     this.#saveSoon = coalesced(events, 100, () => store.put("people", this.#profiles));
     events.onSession(this.#fetchSoon);
-    events.onFrame("entry", (entry) => this.#locate([entry]));
-    events.on("entries read", (entries) => this.#locate(entries));
+    events.onFrame("entry", (entry) => this.#locateAll([entry]));
+    events.on("entries read", (entries) => this.#locateAll(entries));
     // The operator may have turned the directory on.
     events.onSession(() => this.#setDirectoryOff(false));
   }
@@ -126,6 +126,14 @@ export class People {
     if (profiles.length > 0) this.#changed();
   }
 
+  /** Remembers the `{chat, at}` of a page that names these users. */
+  locate(users, place) {
+    for (const user of users.filter((one) => !this.#profiles.has(one))) {
+      this.#places.set(user, place);
+      if (this.#withheld.delete(user)) this.outdate([user]);
+    }
+  }
+
   /** Takes whole profiles. */
   #replace(profiles = []) {
     for (const profile of profiles) {
@@ -136,14 +144,10 @@ export class People {
     if (profiles.length > 0) this.#changed();
   }
 
-  #locate(entries) {
-    for (const { chat, seq, from, by, users = [], reactions = [], replies } of entries) {
+  #locateAll(entries) {
+    for (const { chat, seq, from, by = from, users = [], reactions = [], replies } of entries) {
       const others = [...reactions, replies].flatMap((part) => part?.users ?? []);
-      for (const user of [from, by ?? from, ...users, ...others]) {
-        if (this.#profiles.has(user)) continue;
-        this.#places.set(user, { chat, at: seq });
-        if (this.#withheld.delete(user)) this.outdate([user]);
-      }
+      this.locate([from, by, ...users, ...others], { chat, at: seq });
     }
   }
 
