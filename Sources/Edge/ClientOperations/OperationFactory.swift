@@ -1,4 +1,4 @@
-public import Base
+import Base
 import ChatTypes
 public import ChatWire
 public import Credentials
