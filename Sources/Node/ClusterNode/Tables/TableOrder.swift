@@ -45,7 +45,7 @@ enum TableOrder: Sendable {
         if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
-        guard step == .begin || !node.vitals.lacksTrustedNetworks else {
+        if node.vitals.lacksTrustedNetworks, step == .finish {
             let message: String = UpgradeStatus.adviceOnNetworks(of: [node.plan.node])
             return .answer(caller.refusal(409, "not_supported", message))
         }
