@@ -28,11 +28,11 @@ public enum EntryDetail: Hashable, Sendable {
     /// The content of a message in an end-to-end encrypted chat.
     indirect case ciphertext(Ciphertext)
     /// The app's check has replaced the text or `data` before the entry was added. The chat's
-    /// digest, the running hash of its entries, leaves this detail out, and a purge keeps it.
+    /// chain, the running hash of its entries, leaves this detail out, and a purge keeps it.
     case changed
     /// Consecutive replies in threads form a streak. Each reply stores where its streak begins, so
     /// that a read of the main conversation can skip the whole streak. Like `lifetime`, this detail
-    /// comes from the state machine and not from the sender. The digest leaves it out.
+    /// comes from the state machine and not from the sender. The chain leaves it out.
     case streak(ReplyStreak)
     /// When the message expires.
     case lifetime(Lifetime)
@@ -52,7 +52,7 @@ public enum EntryDetail: Hashable, Sendable {
     /// For the first message of a thread: a summary of its replies.
     case replies(Replies)
     case reactions([Reaction])
-    /// The hash of the content as it was added. The chat's digest can be calculated from it when
+    /// The hash of the content as it was added. The chat's chain can be calculated from it when
     /// the content is edited or gone.
     case bodyHash(UInt64)
 }
@@ -210,7 +210,7 @@ extension ChatEntry {
     public var sender: UserID { kind == .react ? moderator ?? from : from }
 
     /// Whether the original content was replaced or removed, so that its hash is stored for the
-    /// digest.
+    /// chain.
     public var hasBodyHash: Bool {
         details.contains { if case .bodyHash = $0 { true } else { false } }
     }

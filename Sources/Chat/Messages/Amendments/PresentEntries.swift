@@ -125,7 +125,7 @@ struct PresentEntries {
         if entry.kind == .edit, !fields.isEmpty { shown.details.append(.replaces(fields)) }
         if let ciphertext = newest.ciphertext { shown.details.append(.ciphertext(ciphertext)) }
         // `changed` says that the app's check has replaced the content. `bodyHash` is the hash of
-        // the original content, from which the chat's digest is calculated.
+        // the original content, from which the chat's chain is calculated.
         if newest.isChanged { shown.details.append(.changed) }
         shown.details += [.edited(newest.seq), .bodyHash(EntryDigest.bodyHash(of: entry))]
         return shown

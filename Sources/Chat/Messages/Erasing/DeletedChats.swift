@@ -24,7 +24,7 @@ extension ChatState {
 
 extension ChatEntry {
     /// What a purge leaves of an entry of a deleted chat; nil if it has no content. The hash keeps
-    /// the chat's digests right.
+    /// the chat's chain right.
     ///
     /// Messages and edits get the form of expired messages. That form is the smallest, and no other
     /// purge changes it, so the order of purges does not matter.

@@ -279,7 +279,7 @@ extension Erasures: ByteCodable {
 }
 
 extension ChatEntry {
-    /// What remains of a deleted message or its edits. The hash keeps the chat's digests right. MLS
+    /// What remains of a deleted message or its edits. The hash keeps the chat's chain right. MLS
     /// commits and proposals stay whole, because no device could decrypt later messages without
     /// them.
     var withoutContent: ChatEntry {

@@ -5,7 +5,7 @@ internal import Settings
 
 /// Rewrites history files for a purge, one chunk at a time. A chunk has consecutive entries of one
 /// chat, or a part of that chat's index of edits, reactions and threads. The purge replaces content
-/// by its hash, so that the chat's running hash (its digest) stays valid. That applies to deleted
+/// by its hash, so that the chat's running hash (its chain) stays valid. That applies to deleted
 /// and expired messages with their edits, to the messages of erased users, to texts that edits have
 /// replaced, and to all entries of deleted chats.
 struct MessagePurge: HistoryPurge {

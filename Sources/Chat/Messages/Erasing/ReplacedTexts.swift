@@ -98,7 +98,7 @@ extension ReplacedTexts: ByteCodable {
 extension ChatEntry {
     /// A copy of a message or an edit without the content that later edits have replaced; nil if
     /// they have replaced nothing. The copy keeps the hash of the original content, so that the
-    /// chat's digests can still be verified.
+    /// chain (`EntryDigest`) stays the same.
     func withoutContent(replacedIn state: AmendedState) -> ChatEntry? {
         func isReplaced(by edit: SequenceNumber?) -> Bool { seq < edit ?? .zero }
         guard isReplaced(by: state.edit) else { return nil }
