@@ -47,6 +47,8 @@ WITH_ROLE = {
     "tokenAudience": AUDIENCE,
 }
 WITH_INGRESS = {"settings": {}, "clientURL": "https://chat.example", "ingress": {"enabled": True}}
+TRUSTS_NOBODY = {"settings": {"trustedNetworks": []}}
+WITH_TLS = {"settings": {"tls": {"certificate": "a", "key": "b"}}}
 REFUSALS = [
     ("image is missing", {"image": ""}),
     ("secret is missing", {"secret": ""}),
@@ -64,6 +66,10 @@ REFUSALS = [
     ("would refuse the clients of", {"settings": {}, "clientURL": "https://chat.example"}),
     ("passwords in plain text", WITH_INGRESS | {"clientURL": "http://chat.example"}),
     ("An Ingress beside a Service", WITH_INGRESS | {"service": {"type": "LoadBalancer"}}),
+    ("would refuse the Ingress", WITH_INGRESS | TRUSTS_NOBODY),
+    ("LoadBalancer needs a certificate", TRUSTS_NOBODY | {"service": {"type": "LoadBalancer"}}),
+    ("would refuse the clients of", TRUSTS_NOBODY | {"clientURL": "https://chat.example"}),
+    ("https://, or list their network", WITH_TLS | {"clientURL": "http://chat.example"}),
     ("settings.replicas is below", {"settings": {"replicas": 1}}),
     ("needs perNodeHosts", {"settings": {"gateway": {"goawayPerSecondMaximum": 500}}}),
     ("clientURL must be like", {"clientURL": "chat.example"}),
@@ -209,15 +215,29 @@ class Steps:
             objects = release.render("chat", {"service": service})
             assert {each["spec"].get("externalTrafficPolicy") for each in objects} == {None, policy}
         self.expect_trusted_networks(release)
+        self.expect_ingress_without_plain_text(release)
+
+    def expect_ingress_without_plain_text(self, release):
+        google = "kubernetes.io/ingress.allow-http"
+        traefik = "traefik.ingress.kubernetes.io/router.tls"
+        for url, given, expected in [
+            ("https://chat.example", {}, {google: "false", traefik: "true"}),
+            ("https://chat.example", {traefik: "false"}, {google: "false", traefik: "false"}),
+            ("http://chat.example", {}, {}),
+        ]:
+            values = {"clientURL": url, "ingress": {"enabled": True, "annotations": given}}
+            (ingress,) = [one for one in release.render("chat", values) if one["kind"] == "Ingress"]
+            annotations = ingress["metadata"]["annotations"]
+            del annotations["kubectl.kubernetes.io/last-applied-configuration"]
+            assert annotations == expected, values
 
     def expect_trusted_networks(self, release):
-        """Only an Ingress makes the chart trust anybody, and the operator's list replaces that."""
-        certificate = {"tls": {"certificate": "a", "key": "b"}}
+        """Only an Ingress makes the chart write a list, and the operator's list replaces that."""
         for values, networks in [
-            ({"settings": {}}, []),
-            ({"settings": certificate, "service": {"type": "LoadBalancer"}}, []),
+            ({"settings": {}}, None),
+            (TRUSTS_NOBODY, []),
+            (WITH_TLS | {"service": {"type": "LoadBalancer"}}, None),
             (WITH_INGRESS, ["0.0.0.0/0", "::/0"]),
-            (WITH_INGRESS | {"settings": {"trustedNetworks": []}}, []),
             (WITH_INGRESS | {"settings": {"trustedNetworks": ["10.1.0.0/16"]}}, ["10.1.0.0/16"]),
         ]:
             objects = release.render("chat", values)
@@ -225,7 +245,8 @@ class Steps:
             (prepare,) = nodes["spec"]["template"]["spec"]["initContainers"]
             (text,) = [each["value"] for each in prepare["env"] if each["name"] == "SETTINGS"]
             settings = json.loads(text)
-            assert settings["trustedNetworks"] == networks and "accounts" not in settings, values
+            assert settings.get("trustedNetworks") == networks, values
+            assert "accounts" not in settings, values
 
     def expect_nodes_with_bucket(self, release, variable):
         for bucket in WITH_KEY, WITH_ROLE:
@@ -593,13 +614,20 @@ class Steps:
         clients = Clients(release.addresses)
         old = release.uids()
         release.chart = CHART
-        release.values["settings"]["trustedNetworks"] = networks
         release.expect_refusal("raise it afterwards", {"image": "rookery:1", "nodes": 5})
         release.apply("--reuse-values", image="rookery:1")
         release.wait_until_ready(without=old.values())
         release.expect_green()
         self.expect_zones(release)
         assert list(release.roster()) == [1, 2, 3, 4]
+        # The clients call in plain text, so to finish now would lock them out.
+        refused = release.pod(0).execute("clusterctl", "upgrade", "finish")
+        assert refused.returncode == 1 and "trustedNetworks" in refused.stderr, refused
+        old = release.uids()
+        release.values["settings"]["trustedNetworks"] = networks
+        release.apply()
+        release.wait_until_ready(without=old.values())
+        release.expect_green()
         assert "nothing to do" not in release.clusterctl("upgrade", "finish")
         clients.expect_progress()
         release.expect_green()

@@ -146,7 +146,7 @@ class Machines:
     def expect_leak(self) -> None:
         """The control: once the nodes trust the network, the same search finds a chat there."""
         trust = r's|trustedNetworks: \[\]|trustedNetworks: ["10.0.0.0/24"]|'
-        edit = f"sed --in-place '{trust}' {FILE}; grep 10.0.0.0/24 {FILE}"
+        edit = f"sed --in-place '{trust}' {FILE}; grep 'trustedNetworks: ..10' {FILE}"
         self.on_each(lambda guest: guest.run(f"{edit}; systemctl reload rookery@$node"))
         self.guests[2].until("curl --silent --fail --output page.html http://10.0.0.1:8081/")
         capture, browser = Capture(), Browser(self.guests[2], "http://10.0.0.1:8081")

@@ -1,6 +1,7 @@
 """The files of deployment.md and compose.yaml give clusters in which people can chat."""
 
 import http.client
+import ipaddress
 import json
 import re
 import subprocess
@@ -55,7 +56,12 @@ class Deployment(unittest.TestCase):
     def test_anybody_can_register_with_the_file_of_compose(self) -> None:
         cluster = self.cluster
         compose = (ROOT / "cluster-configs/package/compose.yaml").read_text()
-        # It trusts every private address, so no other machine may reach a published port.
+        # Docker may let the LAN reach a container, so its addresses are not trusted.
+        (subnet,) = re.findall(r"subnet: (\S+)", compose)
+        (trusted,) = re.findall(r"trustedNetworks: (\[.*\])", compose)
+        self.assertEqual(json.loads(trusted), [subnet, "192.168.65.1"])
+        self.assertLessEqual(ipaddress.ip_network(subnet).num_addresses, 16)
+        # Docker's proxy would pass other machines' connections on from a trusted address.
         published = re.findall(r"ports: \[(.*)\]", compose)
         self.assertEqual(published, [f'"127.0.0.1:{port}:{port}"' for port in range(8081, 8084)])
         text = compose.split("content: |\n")[1].replace("/var/lib/rookery", ".")

@@ -46,6 +46,12 @@ services:
     ports: ["127.0.0.1:8083:8083"]
     volumes: ["n3:/var/lib/rookery", "secrets:/var/lib/rookery/secrets:ro"]
 
+# The nodes trust this subnet. If your machine uses it already, change it here and below.
+networks:
+  default:
+    ipam:
+      config: [{ subnet: 10.208.81.0/28 }]
+
 volumes:
   secrets:
   n1:
@@ -67,8 +73,8 @@ configs:
           { id: 3, host: "n3", bindHost: "0.0.0.0", adminHost: "n3", peerPort: 7083,
             clientPort: 8083, adminPort: 9083, clientURL: "http://127.0.0.1:8083" },
         ],
-        // Docker passes connections on from an address of its own private network. The ports are
-        // published only on loopback, so no other machine comes that way.
-        trustedNetworks: ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"],
+        // Docker passes this machine's connections on from the gateway of the subnet above, and
+        // Docker Desktop may do so from the second address.
+        trustedNetworks: ["10.208.81.0/28", "192.168.65.1"],
         accounts: { directory: true, openRegistration: true },
       }

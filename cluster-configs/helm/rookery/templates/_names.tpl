@@ -38,9 +38,10 @@ cluster={{ include "rookery.cluster" . }},initialNodes={{ int .Values.initialNod
 {{- $_ := set $gateway "goawayPerSecondMaximum" 0 }}
 {{- end }}
 {{- $_ := set $settings "gateway" $gateway }}
-{{- if not (hasKey $settings "trustedNetworks") }}
+{{- /* Without an Ingress the key stays missing, so that "upgrade finish" asks the operator for it. */}}
+{{- if and .Values.ingress.enabled (not (hasKey $settings "trustedNetworks")) }}
 {{- /* Only the pod network reaches the ports: refusals.yaml allows no other Service here. */}}
-{{- $_ := set $settings "trustedNetworks" (ternary (list "0.0.0.0/0" "::/0") (list) .Values.ingress.enabled) }}
+{{- $_ := set $settings "trustedNetworks" (list "0.0.0.0/0" "::/0") }}
 {{- end }}
 {{- $_ := set $settings "cluster" (include "rookery.cluster" .) }}
 {{- $_ := set $settings "stateDirectory" "/var/lib/rookery" }}

@@ -7,12 +7,19 @@
 {{- $_ := set $services (printf "%s.%s" $pod $host) $pod }}
 {{- end }}
 {{- end }}
+{{- $annotations := dict }}
+{{- if hasPrefix "https:" .Values.clientURL }}
+{{- /* The nodes trust the controller, so it must pass on nothing that has come in plain text. */}}
+{{- $annotations = dict
+  "kubernetes.io/ingress.allow-http" "false"
+  "traefik.ingress.kubernetes.io/router.tls" "true" }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: {{ .Release.Name | quote }}
   labels: {{- include "rookery.labels" . | nindent 4 }}
-  annotations: {{ .Values.ingress.annotations | default dict | toJson }}
+  annotations: {{ mergeOverwrite $annotations (.Values.ingress.annotations | default dict) | toJson }}
 spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ quote . }}

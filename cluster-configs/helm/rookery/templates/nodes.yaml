@@ -6,6 +6,7 @@ metadata:
   name: {{ .Release.Name | quote }}
   labels: {{- include "rookery.nodeLabels" . | nindent 4 }}
   annotations:
+    rookery/chart: {{ .Chart.Version | quote }}
     rookery/fixed-values: {{ include "rookery.fixedValues" . | quote }}
     rookery/nodes: {{ int .Values.nodes | quote }}
 spec:

@@ -55,20 +55,26 @@
 {{- end }}
 
 {{- /* Nodes refuse plain text from other machines, so the values must give clients a way in. */}}
-{{- if not (hasKey $settings "trustedNetworks") }}
 {{- $isInternal := eq .Values.service.type "ClusterIP" }}
-{{- if .Values.ingress.enabled }}
-{{- if hasPrefix "http:" .Values.clientURL }}
+{{- $isPlain := hasPrefix "http:" .Values.clientURL }}
+{{- $isForwarded := has (include "rookery.clientHost" .) (list "127.0.0.1" "localhost" "::1") }}
+{{- if and .Values.ingress.enabled (not (hasKey $settings "trustedNetworks")) }}
+{{- if $isPlain }}
 {{- fail "The Ingress would take passwords in plain text: begin clientURL with https://. If TLS ends before the Ingress, list the controller's network in settings.trustedNetworks." }}
 {{- else if not $isInternal }}
 {{- fail (printf "An Ingress beside a Service of type %s needs settings.trustedNetworks: list the network of the Ingress controller, or use the type ClusterIP." .Values.service.type) }}
 {{- end }}
-{{- else if not $settings.tls }}
-{{- if not $isInternal }}
-{{- fail (printf "service.type %s needs a certificate in settings.tls, or the callers' networks in settings.trustedNetworks. Nodes refuse plain text from all others." .Values.service.type) }}
-{{- else if not (has (include "rookery.clientHost" .) (list "127.0.0.1" "localhost" "::1")) }}
-{{- fail (printf "Nodes would refuse the clients of %s: set ingress.enabled, a certificate in settings.tls, or the network of your proxy or apps in settings.trustedNetworks." .Values.clientURL) }}
+{{- else if not $settings.trustedNetworks }}
+{{- if $settings.tls }}
+{{- if and $isPlain (not $isForwarded) }}
+{{- fail (printf "Nodes would refuse the clients of %s: begin clientURL with https://, or list their network in settings.trustedNetworks." .Values.clientURL) }}
 {{- end }}
+{{- else if .Values.ingress.enabled }}
+{{- fail "Nodes would refuse the Ingress, because settings.trustedNetworks is empty: list the network of the Ingress controller." }}
+{{- else if not $isInternal }}
+{{- fail (printf "service.type %s needs a certificate in settings.tls, or the callers' networks in settings.trustedNetworks. Nodes refuse plain text from all others." .Values.service.type) }}
+{{- else if not $isForwarded }}
+{{- fail (printf "Nodes would refuse the clients of %s: set ingress.enabled, a certificate in settings.tls, or the network of your proxy or apps in settings.trustedNetworks." .Values.clientURL) }}
 {{- end }}
 {{- end }}
 
@@ -128,8 +134,8 @@
 {{- if and (not .spec.replicas) (lt (int $.Values.nodes) $before) }}
 {{- fail (printf "nodes cannot be lowered while all pods are stopped, because only a running cluster can remove nodes. Scale back to %d first." $before) }}
 {{- end }}
-{{- /* Only the chart of the previous release writes no such key. */}}
-{{- if and $before (gt (int $.Values.nodes) $before) (not (contains "trustedNetworks" (toJson .spec.template))) }}
+{{- /* The charts of earlier releases write no such annotation. */}}
+{{- if and $before (gt (int $.Values.nodes) $before) (not (dig "metadata" "annotations" "rookery/chart" "" .)) }}
 {{- fail (printf "A new pod could not join the nodes of the previous release, and would hold up their upgrade. Keep nodes at %d, and raise it afterwards." $before) }}
 {{- end }}
 {{- if $.Values.restore }}
