@@ -30,6 +30,9 @@ class Timeline(unittest.TestCase):
     def test_a_video_loses_its_place(self):
         self.run_script("videos.mjs")
 
+    def test_a_heic_photo_loses_its_place(self):
+        self.run_script("heif.mjs")
+
     def run_script(self, name):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(LIBRARY, folder / "client")

@@ -5,6 +5,7 @@
  * @property {number} width
  * @property {number} height
  * @property {boolean} [isAnimated]
+ * @property {boolean} [isHEIF]
  * @property {string} [clean] The file without metadata, one character for each byte.
  */
 
@@ -133,5 +134,5 @@ function readHEIF(file) {
     width = Math.max(width, numberAt(file, index + 8, 4));
     height = Math.max(height, numberAt(file, index + 12, 4));
   }
-  return { width, height };
+  return { width, height, isHEIF: true };
 }

@@ -2,6 +2,7 @@
 // loses its metadata.
 import { RookeryError } from "./errors.js";
 import { readPicture } from "./formats.js";
+import { withoutHEIFMetadata } from "./heif.js";
 import { withoutMetadata } from "./videos.js";
 
 /**
@@ -30,7 +31,9 @@ let lastPreparation = Promise.resolve();
 export function prepareFile(blob) {
   const file = { blob, name: blob.name ?? "file", type: blob.type };
   const isVideo = /^video\/(mp4|quicktime|3gpp|x-m4v)/.test(blob.type);
-  if (!isVideo && !/^image\/(?!svg)/.test(blob.type)) return Promise.resolve(file);
+  // A browser gives no type if its system does not know the ending.
+  const isPicture = /^image\/(?!svg)/.test(blob.type) || /\.hei[cf]$/i.test(file.name);
+  if (!isVideo && !isPicture) return Promise.resolve(file);
   const prepare = isVideo ? prepareVideo : preparePicture;
   const prepared = preparedFiles.get(blob) ?? lastPreparation.then(() => prepare(file));
   preparedFiles.set(blob, prepared);
@@ -54,11 +57,15 @@ async function preparePicture({ blob, name, type }) {
   if (blob.size > SOURCE_LIMITS.bytes) return asFile;
   const found = await readPicture(blob).catch(refuseUnreadable);
   if (!found) return asFile;
-  const { width, height, isAnimated, clean } = found;
+  const { width, height, isAnimated, isHEIF, clean } = found;
   const cleaned = () => (clean ? blobOfBytes(clean, type) : blob);
-  if (!width) return { ...asFile, blob: cleaned() };
+  const asCleanFile = async () => ({
+    ...asFile,
+    blob: isHEIF ? await withoutHEIFMetadata(blob).catch(refuseUnreadable) : cleaned(),
+  });
+  if (!width) return asCleanFile();
   if (isAnimated || width * height > SOURCE_LIMITS.pixels || !globalThis.OffscreenCanvas) {
-    return clean ? { blob: cleaned(), name, type, width, height } : asFile;
+    return clean ? { blob: cleaned(), name, type, width, height } : asCleanFile();
   }
   let bitmap;
   try {
@@ -80,7 +87,7 @@ async function preparePicture({ blob, name, type }) {
     return { ...picture, blob: both, name, type: newType, thumbnail_offset: size };
   } catch (error) {
     console.info("The picture cannot be decoded, so it is sent as a file.", error);
-    return { ...asFile, blob: cleaned() };
+    return asCleanFile();
   } finally {
     bitmap?.close();
   }

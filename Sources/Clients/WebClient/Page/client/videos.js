@@ -48,7 +48,7 @@ export async function withoutMetadata(blob) {
 }
 
 /** @type {(blob: Blob, start: number, parent: Box) => Promise<Box>} */
-async function readBox(blob, start, parent) {
+export async function readBox(blob, start, parent) {
   const header = new DataView(await blob.slice(start, start + 16).arrayBuffer());
   const type = String.fromCharCode(...new Uint8Array(header.buffer, 4, 4));
   let [size, body] = [header.getUint32(0), start + 8];
@@ -60,7 +60,7 @@ async function readBox(blob, start, parent) {
   }
   const end = start + size;
   if (end < body || end > parent.end) {
-    throw new Error(`the video's box at byte ${start} has the impossible size ${size}`);
+    throw new Error(`the box at byte ${start} has the impossible size ${size}`);
   }
   return { type, start, body, end };
 }

@@ -20,7 +20,8 @@ const FILES_MAXIMUM = 16;
 
 /** @param {ChosenFile} item */
 function isChosenMedia({ file }) {
-  return file instanceof Blob && /^(image\/(?!svg)|video\/)/.test(file.type);
+  const isMedia = /^(image\/(?!svg)|video\/)/.test(file.type) || /\.hei[cf]$/i.test(file.name);
+  return isMedia && file instanceof Blob;
 }
 
 export class FileTray {
