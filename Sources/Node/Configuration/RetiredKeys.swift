@@ -4,7 +4,7 @@ import Base
 /// accept them, so that one file serves both releases during an upgrade.
 public enum RetiredKeys {
     private static let all: [(section: String, key: String, advice: String)] = [
-        ("accounts", "strict", "has no effect, since accounts are always strict: remove it"),
+        ("accounts", "strict", "counts only on nodes of 0.9: remove it once all nodes run 0.10"),
         ("tls", "required", "counts only until \"clusterctl upgrade finish\": remove it then"),
     ]
 

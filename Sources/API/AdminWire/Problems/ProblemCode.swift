@@ -283,7 +283,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Remove the obstacle that the message names. The change then goes on by itself."
                 + " `clusterctl node undrain` ends a removal, and `clusterctl group cancel` a move."
         case .filesDiffer:
-            "Make the configuration files agree, and restart the nodes whose files changed."
+            "Make the configuration files agree, and restart the nodes whose files changed. For `openRegistration`, `reach` and `directory`, SIGHUP is enough."
         case .groupLarge: "Split it at a quiet hour with `clusterctl group split`."
         case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."
         case .diskFullSoon:

@@ -5,8 +5,9 @@ public import Settings
 
 // Which other users the caller may find and contact. The setting `accounts.reach` decides that.
 extension OperationRequest {
-    /// Whether the caller can reach only the users with whom they already share a chat.
-    var isConfined: Bool { reach == .sharedChat && serverKey == nil }
+    /// Whether the caller can reach only the users with whom they already share a chat. A server
+    /// key has no `epoch`, and is never confined, neither over HTTP nor in its session.
+    var isConfined: Bool { reach == .sharedChat && identity.epoch != nil }
 
     /// The caller, for a query whose answer depends on whom the caller may find.
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
@@ -50,7 +51,7 @@ extension Identity {
         reach: AccountReach, hasDirectory: Bool, in format: ClusterFormat
     ) -> Viewer {
         guard reach != .sharedChat, epoch != nil, format.has(.privateProfiles) else {
-            return Viewer(user, needsSharedChat: reach == .sharedChat)
+            return Viewer(user, needsSharedChat: reach == .sharedChat && epoch != nil)
         }
         return Viewer(user, scope: hasDirectory ? .relatedOrListed : .related)
     }

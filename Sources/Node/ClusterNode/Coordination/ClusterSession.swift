@@ -171,9 +171,10 @@ package struct ClusterSession: Sendable {
             nextRequest = now + Self.requestInterval
             guard stage == .registered || stage == .registering, let session else { return [] }
             guard pending != nil else {
-                return [
-                    .touch(session.session), mustAnnounce ? announce(at: now) : inspect(at: now),
-                ]
+                // Only an inspection confirms the registration, so a node that goes on serving
+                // announces after that.
+                let isUrgent = mustAnnounce && registration.value.isDraining
+                return [.touch(session.session), isUrgent ? announce(at: now) : inspect(at: now)]
             }
             return [.touch(session.session), .renew]
         }
@@ -225,7 +226,7 @@ package struct ClusterSession: Sendable {
         return mustAnnounce ? [announce(at: now)] : []
     }
 
-    /// Changes the registration, which the session's next request announces.
+    /// Changes the registration, which the session announces after its next inspection.
     mutating func report(_ accounts: AccountRules) {
         guard accounts != registration.value.accounts else { return }
         registration.value.accounts = accounts
