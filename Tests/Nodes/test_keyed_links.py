@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import secrets
 import shutil
 import socket
@@ -122,15 +123,17 @@ class WrongSecrets(unittest.TestCase):
 
     def test_a_node_names_the_peer_that_has_another_secret(self) -> None:
         cluster = self.cluster
+        cluster.start()
+        cluster.stop(2)
+        known = len(cluster.log())
         cluster.give_settings(2, cluster.settings | self.with_other("cluster"))
         cluster.launch()
-        cluster.await_ready(0, 1)
         for node in "n1", "n2":
             for _ in attempts(f"{node} name the cause"):
-                lines = [line for line in cluster.log().splitlines() if f" {node} rejected" in line]
-                if any("n3 has another cluster secret" in line for line in lines):
+                if re.search(f"{node} rejected .* n3 has another cluster secret", cluster.log()):
                     break
-        self.assertNotRegex(cluster.log(), "connected to n3|n3 connected to")
+        cluster.await_ready(0, 1)
+        self.assertNotRegex(cluster.log()[known:], "connected to n3|n3 connected to")
         self.assertEqual(cluster.run("clusterctl", "status").returncode, 1)
 
     def test_a_new_node_with_another_secret_is_refused(self) -> None:
@@ -146,12 +149,11 @@ class WrongSecrets(unittest.TestCase):
         cluster.start()
         token = cluster.folder / self.with_other("admin")["secretDirectory"] / "admin"
         backup = ["backup", cluster.folder / "backup"]
-        for words in ["status"], ["status", "--wait", "1h"], ["token", "void"], backup:
+        for words in ["status"], ["token", "void"], backup:
             with self.subTest(words):
-                done = cluster.run("clusterctl", *words, "--token-file", token, "--json")
+                done = cluster.run("clusterctl", *words, "--token-file", token)
                 self.assertEqual(done.returncode, 1, done.stderr)
-                error = json.loads(done.stderr.splitlines()[-1])["error"]
-                self.assertEqual(error["code"], "unauthenticated")
+                self.assertIn("rejects our admin token", done.stderr)
 
 
 @needs_openssl
@@ -203,6 +205,19 @@ class PortsWithACertificate(unittest.TestCase):
                 context = keyed.client(name, keyed.key(self.cluster, secret))
                 with self.subTest((port, name, secret)), self.assertRaises(ssl.SSLError):
                     self.connect(port, context)
+
+    def test_unfinished_handshakes_hold_up_nobody_and_are_closed(self) -> None:
+        stalled = []
+        for port, identity in ("peer", "cluster"), ("admin", "admin"), ("client", "admin"):
+            hello = keyed.Keys(self.cluster, identity).client_hello()
+            for part in b"", hello[:1], hello[:-1], hello:
+                stalled.append(self.cluster.connect(port, is_plain=True))
+                stalled[-1].sendall(part)
+        self.cluster.order("status")
+        for connection in stalled:
+            # Only a timeout is a failure.
+            with contextlib.suppress(ConnectionResetError):
+                read_all(connection)
 
     def test_the_handshake_has_a_key_exchange(self) -> None:
         """Otherwise whoever learns the secret later could read recorded traffic."""

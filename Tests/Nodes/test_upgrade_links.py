@@ -191,11 +191,14 @@ class OtherMachines(unittest.TestCase):
         refused = cluster.run("clusterctl", "upgrade", "finish")
         self.assertNotEqual(refused.returncode, 0)
         self.assertIn("trustedNetworks", refused.stderr)
-        self.assertEqual(cluster.order("upgrade")["format"], NEWEST_FORMAT - 1)
 
+        # Only the list that the node has read counts.
         cluster.settings["trustedNetworks"] = []
         cluster.save()
+        self.assertIn("trustedNetworks", cluster.run("clusterctl", "upgrade", "finish").stderr)
+        self.assertEqual(cluster.order("upgrade")["format"], NEWEST_FORMAT - 1)
         cluster.running[0].send_signal(signal.SIGHUP)
+        cluster.await_line("trustedNetworks changed")
         self.assertEqual(cluster.plain_status(), 401)
         self.assertEqual(cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
         for _ in attempts("the refusal"):
