@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import Settings
 import Testing
 
 /// Ben, a stranger, has begun a chat with Anna.
