@@ -183,15 +183,15 @@ struct ListReceipts: Operation {
     private var user: UserID { reader.user }
     private let chat: ChatID
     private let thread: SequenceNumber?
-    /// The signs of each member that the query asks about.
-    private let kinds: [SignOfLife.Kind]
+    /// Whether the query asks about all members' delivery receipts, after their read receipts.
+    private let asksForDeliveries: Bool
     private var positions: [MemberPositions] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         reader = request.chatReader
         chat = try request.id()
         thread = try request.query.sequence("thread")
-        kinds = request.format.has(.presenceInRequests) ? [.receipt, .delivery] : [.receipt]
+        asksForDeliveries = request.format.has(.presenceInRequests)
     }
 
     func start() -> Step {
@@ -203,6 +203,7 @@ struct ListReceipts: Operation {
         if case .page(.positions(let found)) = answer {
             positions = found
             // Ask whose receipts the caller may not see, because of blocks or privacy settings.
+            let kinds: [SignOfLife.Kind] = asksForDeliveries ? [.receipt, .delivery] : [.receipt]
             let signs = kinds.flatMap { kind in
                 found.map { SignOfLife(kind, of: $0.user, in: chat, to: [user]) }
             }
@@ -215,8 +216,9 @@ struct ListReceipts: Operation {
             let isShared = rights.sharesReads(user) && rights.sharesReads(member.user)
             let read = isShared ? member.read : nil
             // Without delivery receipts, the caller knows only that what was read was delivered.
-            let delivery = (kinds.count - 1) * positions.count + number
-            let isHidden = rights.recipients(of: delivery, among: [user]).isEmpty
+            let isHidden =
+                asksForDeliveries
+                && rights.recipients(of: positions.count + number, among: [user]).isEmpty
             receipts.append(
                 ReceiptsAnswer.Member(
                     user: member.user, delivered: isHidden ? read ?? .zero : member.delivered,
