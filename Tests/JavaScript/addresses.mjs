@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Account } from "./client/account.js";
 import { Connection } from "./client/connection.js";
+import { fetchJSON } from "./client/http.js";
 
 const store = { update: async () => {} };
 const plain = ["http://10.0.0.2:8081", "http://localhost.example", "http://127.0.0.1.example"];
@@ -48,4 +49,25 @@ test("a goaway to a plain address leads back into the tunnel", async () => {
   await secondSession;
   connection.stop();
   assert.deepEqual(opened, Array(2).fill("ws://localhost:8081/v1/socket"));
+});
+
+test("no password or token goes to a node that refuses plain text", async (context) => {
+  const asked = [];
+  let isTrusted = false;
+  context.mock.method(globalThis, "fetch", async (url) => {
+    asked.push(url);
+    if (isTrusted) return Response.json({});
+    return Response.json({ code: "not_allowed", retry: "no" }, { status: 403 });
+  });
+  const logIn = (node) => fetchJSON("POST", `${node}/v1/sessions`, { body: { password: "tea" } });
+  const node = `${plain[0]}/chat`;
+  await assert.rejects(logIn(node), { code: "not_allowed" });
+  const own = fetchJSON("GET", `${node}/v1/users/me`, { token: "AQEA" });
+  await assert.rejects(own, { code: "not_allowed" });
+  assert.deepEqual(asked.splice(0), Array(2).fill(`${node}/v1/logins`));
+
+  isTrusted = true;
+  const nodes = [node, node, ...safe];
+  for (const one of nodes) await logIn(one);
+  assert.deepEqual(asked, [`${node}/v1/logins`, ...nodes.map((one) => `${one}/v1/sessions`)]);
 });

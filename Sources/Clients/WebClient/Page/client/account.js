@@ -1,14 +1,11 @@
 import { fetchAssertion } from "./assertions.js";
 import { Endpoints } from "./endpoints.js";
 import { RookeryError } from "./errors.js";
-import { fetchJSON, outlastingRateLimit } from "./http.js";
+import { fetchJSON, isExposed, outlastingRateLimit } from "./http.js";
 
 const KNOWN_NODES_MAXIMUM = 8;
 /** A refresh token is valid for 30 days. */
 const REFRESH_OLD_MILLISECONDS = 29 * 86_400_000;
-
-/** Whether requests to this address cross a network in plain text. */
-const isExposed = (url) => /^http:\/\/(?!(localhost|127(\.\d+){3}|\[::1\])([:/]|$))/i.test(url);
 
 /** The log-in of this device: its tokens, and the nodes that it knows. */
 export class Account {

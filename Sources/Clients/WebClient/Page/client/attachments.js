@@ -1,6 +1,7 @@
 import { deadlineSignal, throwIfAborted } from "./aborting.js";
 import { ChunkSize } from "./chunks.js";
 import { RookeryError } from "./errors.js";
+import { checkPlainText } from "./http.js";
 import { measurePicture } from "./formats.js";
 import { prepareFile, refuseUnreadable } from "./pictures.js";
 import { pause } from "./timing.js";
@@ -152,7 +153,9 @@ export class Attachments {
   async #fetch(path, options, mayRefresh = true) {
     const { endpoints, token } = this.#account;
     const ends = [options.signal, this.#context.link.signal].filter(Boolean);
-    const response = await fetch(`${endpoints.all[0]}/v1/attachments/${path}`, {
+    const [node] = endpoints.all;
+    await checkPlainText(node);
+    const response = await fetch(`${node}/v1/attachments/${path}`, {
       ...options,
       headers: { ...options.headers, Authorization: `Bearer ${token}` },
       signal: deadlineSignal(TRANSFER_MILLISECONDS, ends),

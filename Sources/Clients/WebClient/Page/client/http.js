@@ -5,6 +5,24 @@ import { pause } from "./timing.js";
 const BRIEF_REFUSAL_MILLISECONDS_MAXIMUM = 250;
 const REFUSALS_MILLISECONDS_MAXIMUM = 8000;
 
+/** @type {Set<string>} The nodes on other machines that have taken plain text from this one. */
+const trustingNodes = new Set();
+
+/** Whether requests to this address cross a network in plain text. */
+export function isExposed(url) {
+  return /^http:\/\/(?!(localhost|127(\.\d+){3}|\[::1\])([:/]|$))/i.test(url);
+}
+
+/**
+ * A node that refuses plain text does so when the network has seen the request. So before the
+ * first password or token goes there, this provokes that refusal with a request that has neither.
+ */
+export async function checkPlainText(node, { timeout, request } = {}) {
+  if (!isExposed(node) || trustingNodes.has(node)) return;
+  await fetchJSON("GET", `${node}/v1/logins`, { timeout, request });
+  trustingNodes.add(node);
+}
+
 /** Encodes JSON. Replaces unpaired surrogates, which the server refuses. */
 export function encodeJSON(value) {
   return JSON.stringify(value, (key, member) =>
@@ -15,6 +33,7 @@ export function encodeJSON(value) {
 /** Makes one HTTP request. Resolves to the body of the answer, or throws a `RookeryError`. */
 export async function fetchJSON(method, url, options = {}) {
   const { body, token, timeout = 15_000, request = new AbortController() } = options;
+  if ((body || token) && isExposed(url)) await checkPlainText(url.replace(/\/v1\/.*/, ""), options);
   const headers = { ...options.headers };
   if (body) headers["Content-Type"] = "application/json";
   if (token) headers.Authorization = `Bearer ${token}`;
