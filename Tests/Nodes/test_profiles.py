@@ -88,7 +88,7 @@ class Profiles(unittest.TestCase):
         gus, chat = self.gus, self.gus.group(*self.others)
         self.assertEqual(self.by_id(gus), self.others)
         seq = gus.post(chat, "Who is in?")
-        self.others[0].post(chat, op="react", seq=seq, emoji="👍")
+        self.others[0].post(chat, op="react", seq=seq, emoji="👍", on=True)
         for one in self.others:
             gus.call("DELETE", f"/v1/chats/{chat}/members/{one.id}?ban=true")
         self.assertEqual(self.by_id(gus), [])
