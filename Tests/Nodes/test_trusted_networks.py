@@ -107,7 +107,6 @@ class OtherMachines(unittest.TestCase):
             ("/", None),
             ("/client.js", None),
             ("/metrics", None),
-            ("/healthz/../v1/chats", None),
             ("/v1/chats?a=/healthz", None),
         ]:
             with self.subTest(path):

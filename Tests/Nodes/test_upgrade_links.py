@@ -115,24 +115,33 @@ class FromPlainLinks(unittest.TestCase):
         self.await_messages()
         return count
 
-    def assert_no_election(self, log: str) -> None:
-        """A transfer also ends with a new leader."""
-        self.assertLessEqual(log.count("became leader"), log.count("transferring leadership"), log)
-
-    def test_all_links_get_the_key_without_an_election(self) -> None:
+    def assert_finishes_without_an_election(self, count: int) -> None:
         cluster = self.cluster
-        with cluster.showing_its_log(), self.load:
-            count = self.upgrade_with_a_relayed_link()
-            cluster.await_preferred_leaders()
-            known = len(cluster.log())
-            cluster.finish()
-            cluster.await_links("keyed", count)
-            self.await_messages()
-            self.assert_no_election(cluster.log()[known:])
-            self.assertEqual(set(cluster.open_kinds()), {"keyed"})
+        cluster.await_preferred_leaders()
+        known = len(cluster.log())
+        cluster.finish()
+        cluster.await_links("keyed", count)
+        self.await_messages()
+        self.assertEqual(set(cluster.open_kinds()), {"keyed"})
+        # A transfer also ends with a new leader.
+        log = cluster.log()[known:]
+        self.assertLessEqual(log.count("became leader"), log.count("transferring leadership"))
+        self.assertEqual(log.count("[node.fenced]"), 0)
 
+    def test_direct_links_get_the_key_and_keep_it(self) -> None:
+        cluster, count = self.cluster, 3 * CHANNELS_COUNT
+        with cluster.showing_its_log(), self.load:
+            for node in NODES:
+                cluster.upgrade(node)
+                cluster.await_links(self.kind, count)
+                self.await_messages()
+            self.assert_finishes_without_an_election(count)
             for has_disk in True, False:
                 self.assert_restarts_with_the_key(has_disk, count)
+
+    def test_a_relayed_link_gets_the_key(self) -> None:
+        with self.cluster.showing_its_log(), self.load:
+            self.assert_finishes_without_an_election(self.upgrade_with_a_relayed_link())
 
     def assert_restarts_with_the_key(self, has_disk: bool, count: int) -> None:
         """Without its disk, n1 reads a log that begins in the earlier format."""
