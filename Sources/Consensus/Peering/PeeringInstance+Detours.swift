@@ -45,6 +45,15 @@ extension PeeringInstance {
     /// position of `helpers(for:)`.
     static func failures(beforeHelper position: Int) -> Int { position * 2 + 1 }
 
+    /// Makes a relayed link that was closed try the same helper first. The direct path did not work
+    /// at its last trial, and waiting for it to time out again could cost an election.
+    mutating func preferLastHelper(of index: Int) {
+        guard links[index].dials, let helper = links[index].detour?.helper,
+            let position = helpers(for: links[index].peer).firstIndex(of: helper)
+        else { return }
+        links[index].failures = Self.failures(beforeHelper: position)
+    }
+
     /// The nodes that could relay to `peer`: all others to which this node has a direct link.
     func helpers(for peer: NodeID) -> [NodeID] {
         links.filter {

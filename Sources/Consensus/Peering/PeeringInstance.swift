@@ -263,7 +263,10 @@ public struct PeeringInstance: Sendable {
         if endDetour(connection, into: &directives) { return }
         guard let index = links.index(with: connection) else { return }
         guard case .greeting = links[index].state else {
-            return lose(index, at: moment.monotonic, into: &directives)
+            let wasOpen: Bool = links[index].isOpen
+            lose(index, at: moment.monotonic, into: &directives)
+            if wasOpen { preferLastHelper(of: index) }
+            return
         }
         failGreeting(index, .closedByPeer, at: moment.monotonic, into: &directives)
     }

@@ -403,6 +403,19 @@ struct PeeringTests {
         #expect(three.wires[Pair.End(node: NodeID(1), connection: direct)]?.node == NodeID(2))
     }
 
+    @Test("a detour that its helper closes returns without a wait for the direct path")
+    func renewsDetour() throws {
+        var three = Pair.broken()
+        for _ in 0..<30 { three.advance(.milliseconds(50)) }
+        let old = try #require(three.nodes[NodeID(1)]?.connection(to: NodeID(2), .bulk))
+        let passed = try #require(three.wires[Pair.End(node: NodeID(1), connection: old)])
+        three.cut(passed)
+        three.run(passed.node) { $0.closed(passed.connection, at: $1, into: &$2) }
+        three.advance(.milliseconds(1))
+        let new = try #require(three.nodes[NodeID(1)]?.connection(to: NodeID(2), .bulk))
+        #expect(new != old)
+    }
+
     @Test("a backlog is listed until it is sent or its connection closes")
     func listsBacklogs() throws {
         var three = Pair.broken()
