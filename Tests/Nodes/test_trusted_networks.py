@@ -162,8 +162,7 @@ class OtherMachines(unittest.TestCase):
             with contextlib.suppress(OSError):
                 secure = self.cluster.connect("coordination")
                 self.assertEqual(self.coordination_answer(secure, request), b"")
-        self.cluster.await_line("trustedNetworks")
-        self.assertRegex(self.cluster.log(), f"coordination.*{CLIENT_ADDRESS}")
+        self.cluster.await_line(f"closed a coordination connection from {CLIENT_ADDRESS}")
 
     def test_the_machine_of_the_node_is_trusted(self) -> None:
         ports = self.cluster.nodes[0]

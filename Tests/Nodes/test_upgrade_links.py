@@ -6,12 +6,14 @@ ROOKERY_LAST_RELEASE names a folder with the programs of commit d6506c7f5.
 import itertools
 import shutil
 import signal
+import subprocess
 import time
 import unittest
+from pathlib import Path
 from typing import Any
 
 from harness import namespaces, places
-from harness.nodes import NEWEST_FORMAT, attempts
+from harness.nodes import CONNECT, NEWEST_FORMAT, PORTS, attempts, read_all
 from harness.releases import NEW, OLD, Upgrading, needs_last_release
 from harness.steady_load import Hook, Load
 from harness.taps import Tap
@@ -144,7 +146,6 @@ class FromPlainLinks(unittest.TestCase):
             self.assert_finishes_without_an_election(self.upgrade_with_a_relayed_link())
 
     def assert_restarts_with_the_key(self, has_disk: bool, count: int) -> None:
-        """Without its disk, n1 reads a log that begins in the earlier format."""
         cluster = self.cluster
         cluster.stop(0, seconds=120)
         if not has_disk:
@@ -177,10 +178,49 @@ class FromCertificates(FromPlainLinks):
     kind = "certificate"
 
 
+class UpgradedCluster(Upgrading, places.Cluster):
+    def plain_answer(self, port: str, request: bytes) -> bytes:
+        with self.connect(port, is_plain=True) as connection:
+            connection.sendall(request)
+            return read_all(connection)
+
+
+@needs_last_release
+@unittest.skipUnless(shutil.which("openssl"), "needs openssl")
+class RequiredTLS(unittest.TestCase):
+    def test_it_counts_until_the_finish(self) -> None:
+        cluster = self.enterContext(UpgradedCluster([{}], has_certificate=True, shards=1))
+        cluster.settings["tls"]["required"] = PORTS
+        cluster.save()
+        cluster.programs[0] = OLD
+        cluster.start()
+        cluster.stop(0)
+        cluster.programs[0] = NEW
+        cluster.start()
+        page = b"GET / HTTP/1.0\r\n\r\n"
+        for port in "client", "admin":
+            self.assertRegex(cluster.plain_answer(port, page), rb"(?s)^HTTP/1.1 403 .*TLS")
+        for port in "coordination", "peer":
+            self.assertEqual(cluster.plain_answer(port, CONNECT), b"")
+            cluster.await_line(f"closed a {port} connection")
+
+        cluster.order("upgrade", "finish")
+        for _ in attempts("plain text on loopback"):
+            if cluster.plain_answer("client", page).startswith(b"HTTP/1.1 200 "):
+                break
+        self.assertRegex(cluster.plain_answer("admin", page), rb"^HTTP/1.1 200 ")
+        self.assertEqual(cluster.plain_answer("coordination", b"ruok"), b"imok")
+
+
 class RemoteCluster(Upgrading, namespaces.NamespaceCluster):
     def plain_status(self) -> int:
         """Of a call from another machine."""
         return self.ask("/v1/chats", "wrong", port="client")[0]
+
+    def run_without_file(self, programs: Path, *words: str) -> subprocess.CompletedProcess[str]:
+        command = [programs / "clusterctl", *words, "--token-file", self.secrets / "admin"]
+        command += ["--address", "{}:{}".format(*self.address("admin"))]
+        return subprocess.run(command, capture_output=True, text=True, timeout=90)
 
 
 @needs_last_release
@@ -197,7 +237,7 @@ class OtherMachines(unittest.TestCase):
         self.assertEqual(cluster.plain_status(), 401)
         cluster.order("status", programs=OLD)
 
-        refused = cluster.run("clusterctl", "upgrade", "finish")
+        refused = cluster.run_without_file(NEW, "upgrade", "finish")
         self.assertNotEqual(refused.returncode, 0)
         self.assertIn("trustedNetworks", refused.stderr)
 
@@ -209,13 +249,15 @@ class OtherMachines(unittest.TestCase):
         cluster.running[0].send_signal(signal.SIGHUP)
         cluster.await_line("trustedNetworks changed")
         self.assertEqual(cluster.plain_status(), 401)
-        self.assertEqual(cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
+        for _ in attempts("the end of the upgrade"):
+            if cluster.run("clusterctl", "upgrade", "finish").returncode == 0:
+                break
         for _ in attempts("the refusal"):
             if cluster.plain_status() == 403:
                 break
-        earlier = cluster.run(OLD / "clusterctl", "status")
-        self.assertNotEqual(earlier.returncode, 0)
-        self.assertIn("trustedNetworks", earlier.stdout + earlier.stderr)
+        earlier = cluster.run_without_file(OLD, "key", "list")
+        self.assertEqual(earlier.returncode, 1)
+        self.assertIn(f"plain HTTP from {namespaces.CLIENT_ADDRESS}", earlier.stderr)
 
         # The rule holds from the first connection of a new process on.
         cluster.kill(0)

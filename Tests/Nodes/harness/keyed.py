@@ -9,6 +9,7 @@ import ctypes
 import hmac
 import socket
 import ssl
+import sys
 from typing import Any
 
 from .nodes import Cluster
@@ -32,6 +33,7 @@ def keyed_context(protocol: Any, setter: str, callback: Any) -> ssl.SSLContext:
     context = ssl.SSLContext(protocol)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     # In CPython, the `SSL_CTX *` is the first field of the object.
+    assert sys.implementation.name == "cpython"
     native = POINTER.from_address(id(context) + object.__basicsize__)
     assert OPENSSL.SSL_CTX_set_ciphersuites(native, b"TLS_AES_128_GCM_SHA256") == 1
     # With the id context that `ssl` sets, a client takes the key for a foreign session.
