@@ -25,8 +25,8 @@ extension GatewayInstance {
             case .request(let request): serve(request, on: connection)
             case .sendContinue:
                 // Refuse now, so that a password in the body does not cross the network.
-                if let refusal = exchanges[connection]?.untrusted?.refusal {
-                    return refusePlainText(refusal, on: connection)
+                if let exchange = exchanges[connection], let refusal = exchange.untrusted?.refusal {
+                    return refusePlainText(refusal, of: exchange.partialRequest, on: connection)
                 }
                 send(HTTPResponse.goOn, to: connection)
             case .failed(let failure): return refuse(failure, on: connection)
@@ -43,7 +43,7 @@ extension GatewayInstance {
         else { return }
         counters.requests += 1
         if let refusal, availability.answer(toProbe: request) == nil {
-            return refusePlainText(refusal, on: connection)
+            return refusePlainText(refusal, of: request, on: connection)
         }
         if let client = ClientAddress(request, behindProxies: proxiesCount(of: connection)) {
             clients[connection] = client
@@ -85,8 +85,13 @@ extension GatewayInstance {
         if let result = start(request, for: context) { answer(exchange, result, on: connection) }
     }
 
-    private mutating func refusePlainText(_ refusal: String, on connection: ConnectionID) {
-        sendLast(status: 403, ErrorReport(.notAllowed, refusal), to: connection)
+    private mutating func refusePlainText(
+        _ refusal: String, of request: HTTPRequest?, on connection: ConnectionID
+    ) {
+        // At a refresh, `not_allowed` means that the account is disabled. The client would end its
+        // log-in, and drop its unsent messages.
+        let code: ErrorCode = request?.path == "/v1/sessions/refresh" ? .notReady : .notAllowed
+        sendLast(status: code.status, ErrorReport(code, refusal), to: connection)
     }
 
     /// Applies the CORS rules, and records which origin may read the response. Without that, a

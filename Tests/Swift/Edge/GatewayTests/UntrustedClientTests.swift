@@ -34,6 +34,14 @@ import Testing
         #expect(rig.closed == [connection])
     }
 
+    @Test mutating func `a refused refresh does not end the log-in`() throws {
+        let connection = connect(usesTLS: false)
+        try rig.request(.post, "/v1/sessions/refresh", on: connection)
+        let response = try #require(try rig.response(on: connection))
+        let report = try ErrorReport(decoding: response.body)
+        #expect(response.status == 503 && report.message.contains("trustedNetworks"))
+    }
+
     @Test mutating func `a client that asks first does not send its password`() throws {
         let connection = connect(usesTLS: false)
         rig.receive(
