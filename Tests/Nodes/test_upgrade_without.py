@@ -76,7 +76,8 @@ class UpgradeWithout(unittest.TestCase):
         self.assert_chats_work("in the newest format")
         repeated = cluster.run("clusterctl", "upgrade", "finish", "--without", "4")
         self.assertIn("There was nothing to do.", repeated.stdout)
-        self.assert_old_program_stays_out("n4 rejected connection")
+        # The others dial with the pre-shared key, which the old program does not know.
+        self.assert_old_program_stays_out("it does not speak the protocol between nodes")
         cluster.order("node", "remove", 4, "--wait", 90)
         self.assertEqual(cluster.order("node", "list")[LOST]["state"], "gone")
         self.assertTrue(cluster.order("status", "--wait", 60)["cluster_id"])
