@@ -81,8 +81,9 @@ class UpgradeWithout(unittest.TestCase):
         cluster.order("node", "remove", 4, "--wait", 90)
         self.assertEqual(cluster.order("node", "list")[LOST]["state"], "gone")
         self.assertTrue(cluster.order("status", "--wait", 60)["cluster_id"])
-        # Nobody calls a node that is gone.
-        self.assert_old_program_stays_out("n4 started")
+        known = len(cluster.log())
+        self.assertIn("n4 was removed from the cluster", cluster.refusal(LOST))
+        self.assertNotIn("connected to n4", cluster.log()[known:])
         self.assert_chats_work("without n4")
 
 
