@@ -60,7 +60,7 @@ class FirstAccount(unittest.TestCase):
         self.cluster.settings["tls"] = {"certificate": "a", "key": "b", "required": []}
         result = check()
         self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertRegex(result.stderr, '"strict" in "accounts" counts only on nodes of 0.9: remove it')
+        self.assertRegex(result.stderr, '"strict" in "accounts" counts only on .*0.9: remove it')
         self.assertRegex(result.stderr, '"required" in "tls" counts only until.*remove it')
         self.cluster.settings["accounts"]["strict"] = False
         result = check()

@@ -45,6 +45,9 @@ extension NodeInstance {
             && format.rawValue >= ClusterFormat.oldestServed.rawValue - 1
     }
 
+    /// False if the process began on an empty disk, or on one that a restore has just written.
+    public var beganInFoundedCluster: Bool { plan.isFounded }
+
     /// A fenced node may have outdated tables, so it goes by the format of its own disk.
     private var knownFormat: ClusterFormat { isFenced ? diskFormat : tables.format }
 

@@ -63,8 +63,8 @@ final class NodeShell {
     let clusterKey: TLSKey
     let adminKey: TLSKey
     var oldConnections = OldConnections()
-    /// False while a node that began without data catches up. It replays the cluster's earlier
-    /// formats meanwhile, and must not take them for the present one.
+    /// False until a node that began with an empty or restored disk first serves. Meanwhile it has
+    /// earlier formats, of the log that it replays or of the backup, which are not the cluster's.
     var knowsFormat = false
     var fileWatch: FileWatch
     let signals: ProcessSignals
@@ -222,7 +222,7 @@ final class NodeShell {
         listeners = try settings.addresses.map { (port, address) throws(ShellFailure) in
             try Listener(port, on: address)
         }
-        knowsFormat = node.hasFormatOfPreviousRelease
+        knowsFormat = node.beganInFoundedCluster
     }
 
     private static func hookWorkers(
