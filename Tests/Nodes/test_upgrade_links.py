@@ -178,6 +178,23 @@ class FromCertificates(FromPlainLinks):
     kind = "certificate"
 
 
+@needs_last_release
+class Restore(unittest.TestCase):
+    def test_a_backup_of_the_previous_release_opens_no_plain_link(self) -> None:
+        cluster = self.enterContext(TappedCluster("plain"))
+        cluster.start()
+        cluster.order("backup", cluster.folder / "backup", programs=OLD)
+        cluster.kill_all()
+        for node in NODES:
+            shutil.rmtree(cluster.data(node))
+        cluster.programs = dict.fromkeys(NODES, NEW)
+        cluster.order("restore", cluster.folder / "backup", programs=NEW)
+        counts = {tap: len(tap.passages) for tap in cluster.taps.values()}
+        cluster.start()
+        later = [one for tap, old in counts.items() for one in tap.passages[old:]]
+        self.assertEqual({one.kind for one in later if one.sent}, {"keyed"})
+
+
 class UpgradedCluster(Upgrading, places.Cluster):
     def plain_answer(self, port: str, request: bytes) -> bytes:
         with self.connect(port, is_plain=True) as connection:
@@ -240,6 +257,8 @@ class OtherMachines(unittest.TestCase):
         refused = cluster.run_without_file(NEW, "upgrade", "finish")
         self.assertNotEqual(refused.returncode, 0)
         self.assertIn("trustedNetworks", refused.stderr)
+        # The previous release's tool checks nothing, so the node must.
+        self.assertIn("trustedNetworks", cluster.run_without_file(OLD, "upgrade", "finish").stderr)
 
         # Only the list that the node has read counts.
         cluster.settings["trustedNetworks"] = []
@@ -249,12 +268,18 @@ class OtherMachines(unittest.TestCase):
         cluster.running[0].send_signal(signal.SIGHUP)
         cluster.await_line("trustedNetworks changed")
         self.assertEqual(cluster.plain_status(), 401)
+        kept = self.enterContext(cluster.connect("client", is_plain=True))
+        kept.sendall(b"GET /v1/chats HTTP/1.1\r\nHost: a\r\n\r\n")
+        self.assertIn(b" 401 ", kept.recv(4096))
         for _ in attempts("the end of the upgrade"):
             if cluster.run("clusterctl", "upgrade", "finish").returncode == 0:
                 break
         for _ in attempts("the refusal"):
             if cluster.plain_status() == 403:
                 break
+        # An idle connection would stay open for 75 s.
+        kept.settimeout(30)
+        self.assertEqual(kept.recv(4096), b"")
         earlier = cluster.run_without_file(OLD, "key", "list")
         self.assertEqual(earlier.returncode, 1)
         self.assertIn(f"plain HTTP from {namespaces.CLIENT_ADDRESS}", earlier.stderr)
