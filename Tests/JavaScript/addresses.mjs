@@ -71,3 +71,16 @@ test("no password or token goes to a node that refuses plain text", async (conte
   for (const one of nodes) await logIn(one);
   assert.deepEqual(asked, [`${node}/v1/logins`, ...nodes.map((one) => `${one}/v1/sessions`)]);
 });
+
+test("a refresh goes on to the next node if one refuses plain text", async (context) => {
+  const [refusing, trusting] = ["http://10.0.0.8:8081", "http://10.0.0.9:8081"];
+  context.mock.method(globalThis, "fetch", async (url) =>
+    url.startsWith(trusting)
+      ? Response.json({ token: "new" })
+      : Response.json({ code: "not_allowed", retry: "no" }, { status: 403 }),
+  );
+  const saved = { ...store, get: async () => ({ refresh: "old" }) };
+  const account = new Account({ urls: [refusing, trusting], store: saved });
+  await account.refresh();
+  assert.equal(account.token, "new");
+});

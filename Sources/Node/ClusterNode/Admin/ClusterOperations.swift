@@ -1,9 +1,9 @@
 import Admin
 import AdminWire
 import Base
-import Monitoring
 import ClusterRequests
 import MembershipWire
+import Monitoring
 
 extension AdminOperations {
     /// The routes about nodes, groups, tables and the coordination tree. A route made with

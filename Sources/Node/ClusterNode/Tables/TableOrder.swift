@@ -1,9 +1,9 @@
 import Admin
 import AdminWire
 import Base
-import Monitoring
 import Controller
 import Coordination
+import Monitoring
 import NodeReplicas
 import Placement
 import ZooKeeperWire

@@ -1,6 +1,8 @@
 import ClientOperations
+import ClusterNode
 import HTTPWire
 import Settings
+import TestSupport
 import Testing
 
 @Suite("Operations of an app's users")

@@ -1,7 +1,7 @@
 import { fetchAssertion } from "./assertions.js";
 import { Endpoints } from "./endpoints.js";
 import { RookeryError } from "./errors.js";
-import { fetchJSON, isExposed, outlastingRateLimit } from "./http.js";
+import { checkPlainText, fetchJSON, isExposed, outlastingRateLimit } from "./http.js";
 
 const KNOWN_NODES_MAXIMUM = 8;
 /** A refresh token is valid for 30 days. */
@@ -178,6 +178,10 @@ export class Account {
     const urls = refresh ? this.nodes : [this.url];
     for (const url of urls) {
       try {
+        // A node that refuses plain text says nothing about the log-in.
+        await checkPlainText(url).catch(({ message }) => {
+          throw RookeryError.offline(message);
+        });
         const tokens = await fetchJSON("POST", `${url}/v1/sessions/refresh`, { body: { refresh } });
         return await this.#save({ ...tokens, refreshedAt: Date.now() });
       } catch (error) {

@@ -154,7 +154,8 @@ export class Attachments {
     const { endpoints, token } = this.#account;
     const ends = [options.signal, this.#context.link.signal].filter(Boolean);
     const [node] = endpoints.all;
-    await checkPlainText(node);
+    // A browser's preflight provokes the refusal by itself, without the token.
+    if (!globalThis.location) await checkPlainText(node);
     const response = await fetch(`${node}/v1/attachments/${path}`, {
       ...options,
       headers: { ...options.headers, Authorization: `Bearer ${token}` },
