@@ -124,7 +124,7 @@ struct ReplicaSetTests {
                 at: Instant(nanoseconds: 0)))
         var recipients = [UserID(2)]
         let unchecked = replicas.removeBlockers(
-            of: UserID(1), from: &recipients, in: .firstAccounts)
+            of: UserID(1), in: ChatID(1), from: &recipients, .firstAccounts)
         #expect(unchecked == [UserID(2)])
     }
 }
