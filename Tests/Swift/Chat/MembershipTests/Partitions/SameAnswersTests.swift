@@ -106,7 +106,8 @@ struct SameAnswersTests {
                 guard format >= .fourth else { return questions }
                 let user = values.user()
                 let viewer = Viewer(user, scope: values.flag() ? .related : .relatedOrListed)
-                let profiles: [ProfileQuery] = [.profiles(values.users()), .user(values.user())]
+                let others = (0..<3).map { _ in values.user() }
+                let profiles: [ProfileQuery] = [.profiles(others), .user(values.user())]
                 return questions + [.logIns(of: user), .ownAccount(user)]
                     + profiles.map { MembershipQuery.privacy(.profiles($0, for: viewer)) }
                     + RandomValues.addresses.map(MembershipQuery.account)
