@@ -64,9 +64,9 @@ public struct UpgradeStatus: AdminShape {
     /// Why the upgrade is not finished while these nodes lack `trustedNetworks`.
     public static func adviceOnNetworks(of nodes: [NodeID]) -> String {
         "other machines can reach \(nodes.map(\.description).joined(separator: ", ")), and the"
-            + " configuration in force there has no \"trustedNetworks\". After the upgrade, only the"
-            + " networks in that list may use plain HTTP or the coordination port. Write it into"
-            + " each node's file, such as [\"10.0.0.0/24\"] or [], and reload the nodes"
+            + " configuration in force there has no \"trustedNetworks\". After the upgrade, only"
+            + " the networks in that list may use plain HTTP or the coordination port. Write it"
+            + " into each node's file, such as [\"10.0.0.0/24\"] or [], and reload the nodes"
     }
 
     /// The newest format that a registered node reads.

@@ -36,6 +36,9 @@ public struct MembershipMachine: ReplicatedMachine {
     /// (`follow`) does not set it, because a split must use the format of the parent's last
     /// command.
     private(set) var format: ClusterFormat = .first
+    /// The format of the last rules in the log, for queries. Unlike `format`, it is known right
+    /// after a start or an upgrade, before any command.
+    var followedFormat: ClusterFormat = .first
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
     /// Ascending by id.

@@ -54,8 +54,8 @@ public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Parses the `url` of another node, which this node has named. Nil if only one of the two
-    /// addresses uses TLS, so that a node cannot make the client send its token unencrypted. For the
-    /// same reason, plain text that stays on this machine, as through a tunnel, must go on doing so.
+    /// addresses uses TLS, so that a node cannot make the client send its token unencrypted. For
+    /// the same reason, a client that came through a tunnel takes no address of another machine.
     public func sibling(at url: String?) -> ServerAddress? {
         guard let other = url.flatMap(Self.init(url:)), other.usesTLS == usesTLS else { return nil }
         return usesTLS || !isLoopback || other.isLoopback ? other : nil

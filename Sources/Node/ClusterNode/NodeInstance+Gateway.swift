@@ -187,7 +187,7 @@ extension NodeInstance {
         // A recipient who is connected is not reported as offline, and so needs no check.
         guard unsure.isEmpty || gateway.read({ unsure.allSatisfy($0.connected.isConnected) }) else {
             return blockChecks.hold(
-                posted, of: sender, in: chat, for: request, unchecked: unsure, tables.accounts,
+                posted, from: (sender, chat), for: request, unchecked: unsure, tables.accounts,
                 at: moment.monotonic)
         }
         answer(request, with: .message(.posted(posted)), at: moment)

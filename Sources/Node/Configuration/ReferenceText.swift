@@ -78,7 +78,7 @@ public enum ReferenceText {
         "    openRegistration: false,",
         "    // Whom users find and reach. With \"shared_chat\", only server keys create chats and",
         "    // add members, and users see only those with whom they share a chat.",
-        "    // Default: \"shared_chat\" with appKeys, otherwise \"everybody\".",
+        "    // The default is \"shared_chat\" with appKeys, otherwise \"everybody\".",
         "    // reach: \"everybody\",",
         "    // Whether users find others by the start of a name. Default: false.",
         "    directory: false,",

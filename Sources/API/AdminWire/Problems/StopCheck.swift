@@ -126,9 +126,11 @@ public struct StopCheck {
 
     // MARK: Starting again
 
-    /// Why these nodes could not join again after a stop.
+    /// Why these nodes could not join again after a stop. An expired certificate is one reason:
+    /// open connections outlive it, but a node that starts needs new ones.
     private func restartObstacles(for nodes: [NodeID]) -> [String] {
-        found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }.map(\.what)
+        let blocked = found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }
+        return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)
     }
 
     private func found(_ codes: ProblemCode...) -> [Problem] {

@@ -3,8 +3,7 @@ public import Base
 /// Whether a chat is a direct chat of two users, or a group chat.
 public enum ChatKind: UInt8, Hashable, Sendable { case direct = 0, group = 1 }
 
-/// Its byte is 0 or 1, like that of a boolean, so it can be an anchor.
-extension ChatKind: ByteCodable, FieldAnchor {}
+extension ChatKind: ByteCodable {}
 
 extension ChatKind: JSONNamed {
     public var jsonName: String {

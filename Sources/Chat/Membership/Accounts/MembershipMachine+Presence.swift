@@ -47,7 +47,7 @@ extension MembershipMachine {
     /// message group learn of a change of members at different times, so a stranger could otherwise
     /// add or remove the user, and write in between.
     func guardsPresence(_ index: Int, in chat: ChatID) -> Bool {
-        format.has(.presenceInRequests)
+        max(format, followedFormat).has(.presenceInRequests)
             && (users[index].settings[chat]?.request != nil || !users[index].isListed(chat))
     }
 

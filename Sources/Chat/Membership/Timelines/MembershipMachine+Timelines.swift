@@ -12,8 +12,9 @@ extension MembershipMachine {
 
     public static var followsTimelines: Bool { true }
 
-    /// Takes over the timeline of these rules, if it is a new one.
+    /// Takes over the format of these rules, and their timeline if it is a new one.
     public mutating func follow(_ rules: MachineRules) {
+        followedFormat = rules.format
         guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
         // A group that has never had a command counts its ids from 1. An earlier cluster with the
         // same secrets may have issued tokens for these ids, so the group begins a new token epoch.

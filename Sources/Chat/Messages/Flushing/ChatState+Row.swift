@@ -110,7 +110,7 @@ extension ChatState {
                 try MemberState.skipPacked(in: &reader)
             }
         }
-        let (boundary, kind): (DigestBoundary?, ChatKind) = try reader.read(added: .digestBoundary)
+        let (boundary, kind) = try reader.readBoundaryAndKind()
         let history: HistoryAccess = try reader.read()
         return joined.map {
             ReadableSpan(
@@ -131,7 +131,7 @@ extension ChatState {
             member.pack(at: end, into: &writer)
             previous = member.user.rawValue
         }
-        writer.write(added: .digestBoundary, entries.boundary, before: kind)
+        writer.write(added: .digestBoundary, entries.boundary, before: kind == .group)
         writer.write(history)
         writer.writeVarint(count: title.utf8.count)
         if !title.isEmpty { writer.writeRaw(Bytes(title)) }
@@ -165,7 +165,7 @@ extension ChatState {
             user += step
             members.append(try MemberState(UserID(user), packedIn: &reader, at: end))
         }
-        let (boundary, kind): (DigestBoundary?, ChatKind) = try reader.read(added: .digestBoundary)
+        let (boundary, kind) = try reader.readBoundaryAndKind()
         try reader.expect(boundary?.lastChained ?? .zero <= end.head, "digests of \(chat)")
         let history: HistoryAccess = try reader.read()
         guard let title = try reader.readRaw(try reader.readVarintCount()).text else {
@@ -246,5 +246,15 @@ extension ChatState {
         // Adding the entries has replayed their pins, including those that an erasure has removed
         // since. The row has the right list.
         pins = pinned
+    }
+}
+
+extension ByteReader {
+    /// A chat's kind has the byte of the boolean "is a group", and so can be an anchor.
+    fileprivate mutating func readBoundaryAndKind() throws(DecodeFailure)
+        -> (DigestBoundary?, ChatKind)
+    {
+        let (boundary, isGroup): (DigestBoundary?, Bool) = try read(added: .digestBoundary)
+        return (boundary, isGroup ? .group : .direct)
     }
 }

@@ -32,7 +32,7 @@ struct KeyCalls: Sendable {
         }
     }
 
-    /// OpenSSL also asks about the tickets of clients that resume a session. They are no key's name,
+    /// OpenSSL also asks about the tickets of clients that resume a session. They name no key,
     /// so it goes on to `TicketCalls`.
     func acceptKey(in session: OpaquePointer) {
         setServerCallback(session) { session, name, bytes, room in

@@ -83,7 +83,7 @@ public struct BlockChecks: Sendable {
 
     /// - Parameter unchecked: the recipients whose blocks are unknown here. It must not be empty.
     public mutating func hold(
-        _ posted: Posted, of sender: UserID, in chat: ChatID, for request: RequestID,
+        _ posted: Posted, from origin: (sender: UserID, chat: ChatID), for request: RequestID,
         unchecked: [UserID], _ accounts: PartitionMap, at now: Instant
     ) {
         var byGroup: SortedMap<ReplicaGroupID, [UserID]> = SortedMap()
@@ -93,7 +93,8 @@ public struct BlockChecks: Sendable {
         (lastNumber, mayAsk) = (lastNumber + 1, true)
         held.append(
             Held(
-                request: request, posted: posted, sender: sender, chat: chat, since: now,
+                request: request, posted: posted, sender: origin.sender, chat: origin.chat,
+                since: now,
                 number: lastNumber, unchecked: byGroup))
     }
 

@@ -246,8 +246,7 @@ struct BadDayTests {
         #expect(try cluster.obstacles(to: 2) == ["n2: the key is missing"])
         #expect(try cluster.obstacles(to: 1).isEmpty)
         cluster.see(.certificateEnds, at: 2, "it ended", isCritical: true)
-        // Nodes connect to each other without certificates.
-        #expect(try cluster.obstacles(to: 1).isEmpty)
+        #expect(try cluster.obstacles(to: 1) == ["n2: it ended"])
         #expect(try cluster.problems().contains("critical certificate_ends: n2: it ended"))
     }
 

@@ -143,7 +143,7 @@ struct AccessTests {
             let answer = try app.call(.post, "/v1/passwords", #"{"name":"\#(name)"}"#)
             #expect(answer.status == 200 && answer.body.encoded() == "{}")
         }
-        #expect(app.mails.map(\.recipient) == [AccountRig.home, AccountRig.home])
+        #expect(app.mails.map(\.recipient) == [AccountRig.home])
         let code = app.takeCode()?.secret ?? ""
         let body = #"{"name":"ada","code":"\#(code)","password":"long enough"}"#
         #expect(

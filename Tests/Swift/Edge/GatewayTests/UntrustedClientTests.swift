@@ -45,8 +45,10 @@ import Testing
     @Test mutating func `a client that asks first does not send its password`() throws {
         let connection = connect(usesTLS: false)
         rig.receive(
-            "POST /v1/sessions HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n",
-            on: connection)
+            """
+            POST /v1/sessions HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r
+            Content-Length: 9\r\n\r\n
+            """, on: connection)
         #expect(try rig.response(on: connection)?.status == 403)
     }
 

@@ -77,6 +77,7 @@ struct ReferenceTests {
         try call("POST /v1/chats \(old)", by: key, in: &prepared)
         let stranger = try prepared.register("stranger")
         try call(#"POST /v1/chats {"kind":"direct","user":"1"}"#, by: stranger, in: &prepared)
+        try call("PUT /v1/chats/17/members/7 {}", by: anna, in: &prepared)
         try call("DELETE /v1/chats/17/members/7?ban=true", by: anna, in: &prepared)
         let reacting = try #require(JSONValue.parse(prepared.draft(98, ""))["client_id"]?.string)
         let access = try prepareAccess(of: anna, refresh: refresh, in: &prepared)

@@ -38,9 +38,8 @@ struct BlockChecksTests {
             seq: SequenceNumber(1), ord: 1, time: WallTime(milliseconds: 0), isDuplicate: false,
             recipients: first + second)
         checks.hold(
-            posted, of: sender, in: ChatID(request), for: RequestID(request), unchecked: unchecked,
-            .twoAccountGroups,
-            at: start + delay)
+            posted, from: (sender, ChatID(request)), for: RequestID(request), unchecked: unchecked,
+            .twoAccountGroups, at: start + delay)
     }
 
     @Test("an answer waits for the group of each unchecked recipient, and leaves out blockers")

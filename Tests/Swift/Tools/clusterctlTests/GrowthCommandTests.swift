@@ -32,7 +32,7 @@ struct GrowthCommandTests {
         var joined = Self.row(4)
         joined.adminAddress = "127.0.0.1:\(other.adminPorts[0])"
         let roster = Self.roster([Self.row(1, .gone), Self.row(2, .gone), joined])
-        let cluster = try TestCluster([nil, [Self.rosterRequest: [roster]]])
+        let cluster = try TestCluster([nil, [Self.rosterRequest: [roster]]], beside: other)
         let (status, _, errors) = cluster.run("storage")
         #expect(status == .good)
         #expect(errors == "")

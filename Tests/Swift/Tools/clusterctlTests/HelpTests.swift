@@ -96,7 +96,7 @@ struct HelpTests {
         ("where anna", "\"ring owner\"?"), ("ring anna", "\"ring owner\"?"),
         ("user node anna", "\"ring owner\"?"), ("stop n2", "neither starts nor stops nodes"),
         ("bag", "unknown command \"bag\"\n"), ("rign", "\"ring\"?"),
-        ("nodes", "\"node list\"?"), ("user anna", "use one of: show, "),
+        ("nodes", "\"node list\"?"), ("user anna", "use one of: create, show, "),
     ]
 
     @Test("an unknown command gets a hint at the right one", arguments: hints)

@@ -15,12 +15,19 @@ final class TestCluster {
     private(set) var adminPorts: [UInt16] = []
     private var closedPorts: [ClosedPort] = []
 
-    init(_ scripts: [[String: [AdminResponder.Reply]]?]) throws {
+    /// - Parameter other: a cluster whose admin token this one shares.
+    init(_ scripts: [[String: [AdminResponder.Reply]]?], beside other: TestCluster? = nil) throws {
         var template = Array("/tmp/clusterctl-XXXXXX".utf8CString)
         let made = try #require(mkdtemp(&template))
         folder = Folder(String(cString: made))
         let secrets = folder.path(of: "secrets")
         _ = try Secrets.create(secrets)
+        if let other {
+            let path = Folder(secrets).path(of: "admin")
+            unlink(path)
+            try #require(
+                link(Folder(other.folder.path(of: "secrets")).path(of: "admin"), path) == 0)
+        }
         token = try Secrets.adminToken(secrets)
         let key = try TLSKey(.admin, secret: Bytes(token), OpenSSL())
         for script in scripts {
