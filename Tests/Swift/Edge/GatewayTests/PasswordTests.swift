@@ -220,13 +220,12 @@ struct PasswordQueueTests {
         #expect(try people.rig.response(on: client)?.status == 401)
     }
 
-    /// Registers somebody whose name is also the password.
     private func register(
-        _ name: String, from host: String, at rig: inout Rig
+        _ password: String, from host: String, at rig: inout Rig
     ) throws -> ConnectionID {
         let client = rig.connect(from: host)
-        try rig.request(
-            .post, "/v1/users", body: #"{"name":"\#(name)","password":"\#(name)"}"#, on: client)
+        let body = #"{"name":"of-\#(password)","password":"\#(password)"}"#
+        try rig.request(.post, "/v1/users", body: body, on: client)
         return client
     }
 
