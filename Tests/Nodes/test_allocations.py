@@ -1,4 +1,4 @@
-"""How often three real nodes together allocate memory for a send, a page and a list.
+"""How often the real nodes of a cluster together allocate memory for a send, a page and a list.
 
 Unlike a rate, this hardly depends on the machine. With ROOKERY_SHOW_ALLOCATIONS=1 the counts are
 printed.
@@ -15,8 +15,12 @@ import unittest.mock
 from harness.histories import Cluster
 from harness.nodes import UPGRADE, User, frame, message
 
-# The bounds of a page and a list include the rounds that confirm their reads.
-MAXIMUM = {"send": 3, "page": 80, "list": 176}
+# By the number of nodes. With three, the bounds include the rounds that confirm reads, and the TLS
+# of each frame. One node shows a small rise in the node's own work.
+MAXIMUM = {
+    1: {"send": 0.8, "page": 54, "list": 100},
+    3: {"send": 4.2, "page": 132, "list": 325},
+}
 SEAL_BYTES = 1 << 20
 BURST = 32
 
@@ -55,9 +59,11 @@ class Sender:
 
 
 class Allocations(unittest.TestCase):
+    size = 3
+
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(history={"sealBytes": SEAL_BYTES}))
+        cls.cluster = cls.enterClassContext(Cluster(cls.size, history={"sealBytes": SEAL_BYTES}))
         library = cls.cluster.folder / "allocations.so"
         source = pathlib.Path(__file__).with_name("allocations.c")
         subprocess.run(["clang", "-O2", "-shared", "-fPIC", "-o", library, source], check=True)
@@ -67,7 +73,7 @@ class Allocations(unittest.TestCase):
 
     def users(self, name):
         """One at each node, so that it does not matter which node leads."""
-        return [User(self.cluster, f"{name}{node}", node) for node in range(3)]
+        return [User(self.cluster, f"{name}{node}", node) for node in range(self.size)]
 
     def count(self):
         files = (self.cluster.folder / str(node.pid) for node in self.cluster.running.values())
@@ -84,7 +90,7 @@ class Allocations(unittest.TestCase):
         if os.environ.get("ROOKERY_SHOW_ALLOCATIONS"):
             print(f"{name}: {min(counts):.1f} allocations", file=sys.stderr)
         self.assertGreater(min(counts), 0)
-        self.assertLessEqual(min(counts), MAXIMUM[name])
+        self.assertLessEqual(min(counts), MAXIMUM[self.size][name])
 
     def test_a_send(self):
         users, absent = self.users("sender"), User(self.cluster, "absent")
@@ -123,3 +129,7 @@ class Allocations(unittest.TestCase):
             self.assertEqual(len(user.call("GET", "/v1/chats?limit=50")["chats"]), 50)
 
         self.check("list", users, read)
+
+
+class OnOneNode(Allocations):
+    size = 1

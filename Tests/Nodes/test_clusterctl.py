@@ -119,7 +119,7 @@ class Bundle(unittest.TestCase):
             "hooks": [hook | {"events": ["message"]}],
             "push": {"webpush": {"contact": "mailto:mark@example.org"}},
             "gateway": {"originsAllowed": ["https://mark.example"]},
-            "accounts": {"passwordHashCost": 1, "appKeys": ["mark-app"]},
+            "accounts": {"passwordHashCost": 1, "appKeys": ["mark-app"], "reach": "everybody"},
         }
         cluster = self.enterContext(Cluster(1, shards=1, **sections))
         cluster.nodes[0] |= {"clientURL": "https://mark.example", "zone": "north"}

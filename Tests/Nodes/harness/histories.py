@@ -11,10 +11,10 @@ GROUP = 100
 
 
 class Cluster(nodes.Cluster):
-    """Three nodes with one message group."""
+    """Nodes with one message group."""
 
-    def __init__(self, **sections):
-        super().__init__(3, shards=1, gateway={"messagesPerSecond": 0}, **sections)
+    def __init__(self, size=3, **sections):
+        super().__init__(size, shards=1, gateway={"messagesPerSecond": 0}, **sections)
 
     def files(self, node, prefix=""):
         """The complete files of a node that hold data."""
@@ -51,7 +51,8 @@ class Cluster(nodes.Cluster):
             ]
             pending = ["unwritten_seals", "missing_seals", "merge_debt_bytes"]
             is_done = not any(group[name] for group in groups for name in pending)
-            if is_done and len(groups) == 3 and len({group["seals"] for group in groups}) == 1:
+            are_all = len(groups) == min(3, len(self.nodes))
+            if is_done and are_all and len({group["seals"] for group in groups}) == 1:
                 return
 
 
