@@ -43,7 +43,8 @@ class Clusters(Checkout):
     def setUp(self):
         super().setUp()
         (self.root / ".build/release").symlink_to(nodes.PROGRAMS)
-        self.default = self.configure("cluster-configs/three-nodes", "three-nodes", [1, 2, 3])
+        path, accounts = "cluster-configs/three-nodes", {"openRegistration": True}
+        self.default = self.configure(path, "three-nodes", [1, 2, 3], accounts=accounts)
 
     def configure(self, path, cluster, ids, **keys):
         ports = nodes.free_ports()
