@@ -185,8 +185,9 @@ class OwnCluster(InOwnFolder):
         written = (self.folder / "run/n3.json5").read_text()
         for kept in ['zone: "west"', 'roles: ["gateway", "storage"]', "Milliseconds: 80"]:
             self.assertIn(kept, written)
-        for dropped in ["mine", "missing", "hooks", "mail", "proxy", "tls", "openRegistration"]:
+        for dropped in ["mine", "missing", "hooks", "mail", "proxy", "tls"]:
             self.assertNotIn(dropped, written)
+        self.assertRegex(written, r"openRegistration: true")
         self.assertIn("--config mine.json5", (self.folder / "run/faults.jsonl").read_text())
 
     def test_a_plan_that_does_not_fit_is_refused_with_the_shape(self):

@@ -512,6 +512,14 @@ class Settings(PushCase):
                 self.assertRegex(result.stderr, f"{library}.*install")
         del cluster.settings["push"]
         cluster.save()
+        # Every node needs OpenSSL.
+        result = subprocess.run(
+            command, env=environment, capture_output=True, text=True, timeout=60
+        )
+        self.assertEqual(result.returncode, 78)
+        self.assertIn("install OpenSSL", result.stderr)
+        for library in ["libcrypto.so.3", "libssl.so.3"]:
+            (folder / library).unlink()
         cluster.environment = lambda node: environment
         cluster.start()
         self.assertEqual(cluster.anna.call("GET", "/v1/push"), {"providers": []})
