@@ -154,8 +154,10 @@ extension RandomValues {
         let (user, chat) = (user(), chat())
         let pairs = users().map { UserBlock(by: $0, user: self.user()) }
         let viewer = Viewer(user, needsSharedChat: flag())
-        let signs = [SignOfLife.Kind.receipt, .signal, .delivery, .absence].map {
-            SignOfLife($0, of: self.user(), in: self.chat(), to: users())
+        let kinds: [[SignOfLife.Kind]] = [[.receipt, .delivery], [.signal, .absence]]
+        let signs = kinds.flatMap { pair in
+            let (user, chat, audience) = (self.user(), self.chat(), users())
+            return pair.map { SignOfLife($0, of: user, in: chat, to: audience) }
         }
         let profiles: [ProfileQuery] = [
             .account(name: name()), .user(self.user()), .profiles(users()), .people(users()),

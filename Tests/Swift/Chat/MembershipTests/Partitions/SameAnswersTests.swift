@@ -105,9 +105,10 @@ struct SameAnswersTests {
                 let questions = values.questions(at: now)
                 guard format >= .fourth else { return questions }
                 let user = values.user()
-                let viewer = Viewer(user, scope: values.flag() ? .related : .relatedOrListed)
-                let others = (0..<3).map { _ in values.user() }
-                let profiles: [ProfileQuery] = [.profiles(others), .user(values.user())]
+                var copy = values
+                let viewer = Viewer(user, scope: copy.flag() ? .related : .relatedOrListed)
+                let others = (0..<3).map { _ in copy.user() }
+                let profiles: [ProfileQuery] = [.profiles(others), .user(copy.user())]
                 return questions + [.logIns(of: user), .ownAccount(user)]
                     + profiles.map { MembershipQuery.privacy(.profiles($0, for: viewer)) }
                     + RandomValues.addresses.map(MembershipQuery.account)
