@@ -15,6 +15,8 @@ extension Script {
                 .anna(.look(.list)), .anna(.markDelivered(direct)), .ben(.look(.receipts(direct))),
                 .anna(.markRead(direct)), .ben(.watch), .pause(1_200), .anna(consent),
                 .ben(.watch), .anna(.look(.list)), .pause(1_200),
+                // Cleo has opened this chat herself, so `offline` may name her.
+                .cleo(.open(.anna)), .anna(.post(3, .between(.anna, .cleo))),
             ])
     }
 
