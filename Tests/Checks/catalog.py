@@ -31,7 +31,7 @@ LONGEST_FILES = (
     "chaos backup_faults push hangs domains erasures sockets lost_groups launch rollbacks".split()
 )
 # All tests of these files need the programs of an earlier release.
-UPGRADE_FILES = ["upgrade", "upgrade_from_older", "upgrade_without"]
+UPGRADE_FILES = ["upgrade", "upgrade_from_older", "upgrade_links", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
 FAULTS_PER_UNIT = 10
