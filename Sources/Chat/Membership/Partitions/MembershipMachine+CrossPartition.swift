@@ -189,7 +189,12 @@ extension MembershipMachine {
             } catch {
                 return .refused(.undecodable)
             }
-            if isNew { crossPartitionQueue.applied[sent.sender] = sent.number }
+            // The command may carry the creation of a direct chat. If it counted as applied
+            // already, `mayMissBlock` would restart that call each time.
+            defer { if isNew { crossPartitionQueue.applied[sent.sender] = sent.number } }
+            if isNew, !format.has(.commandsCountAfterwards) {
+                crossPartitionQueue.applied[sent.sender] = sent.number
+            }
             let receiver = command.ends.receiver
             guard partitions.contains(receiver) else { continue }
             let reply = take(command, into: &effects)

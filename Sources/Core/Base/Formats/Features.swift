@@ -180,6 +180,9 @@ extension Feature {
 
     // MARK: Format 8
 
+    /// A membership group records a cross-partition command as applied only after it has run.
+    /// Before, a forwarded creation of a direct chat could take its own command for a new block.
+    @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }

@@ -41,6 +41,30 @@ struct ExternalIDTests {
         }
     }
 
+    /// A group forwards calls from its first partition, which also sends the blocks of its users.
+    @Test("a user in a group's first partition gets direct chats with the app's ids")
+    func directChatsOfFirstPartition() throws {
+        let user = try #require(
+            (UInt64(20)...).lazy.map { UserID($0) }.first {
+                PartitionID.inAccounts($0).rawValue % (Limits.partitionsCount / 2) == 0
+            })
+        func openChats(in format: ClusterFormat) throws {
+            var cluster = SplitRegistry()
+            cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: format)
+            let others = try cluster.register(0..<Int(user.rawValue)).prefix(16)
+            try cluster.split(0)
+            for other in others {
+                let external = Bytes("order/\(other.rawValue)")
+                let reply = try cluster.decide(
+                    .app(.createDirect(actor: other, other: user, external: external)))
+                #expect(reply.isNew == true)
+            }
+        }
+        try openChats(in: .eighth)
+        // Nodes of the previous release apply the same log, so its rule must stay.
+        #expect(throws: SplitRegistry.Endless.self) { try openChats(in: .seventh) }
+    }
+
     @Test("the id of a group without members moves to a new one", arguments: [0, 1, 3])
     func moving(splitsCount: Int) throws {
         var shop = try Shop(splitsCount: splitsCount)
