@@ -111,7 +111,7 @@ class Buckets(unittest.TestCase):
         self.assertEqual(sum("/begun-by-" in key for key in self.bucket.objects), 2)
         self.assertEqual([backup["series"] for backup in made], [real["series"], first["series"]])
         self.assertEqual(self.listed(), [backup["address"] for backup in made])
-        self.assertIn("2 histories", self.control("restore", ADDRESS, "--check", status=1))
+        self.assertIn("2 series", self.control("restore", ADDRESS, "--check", status=1))
 
     def restore_and_back_up(self, address):
         with ChatCluster(1) as cluster:
@@ -119,26 +119,37 @@ class Buckets(unittest.TestCase):
             cluster.start()
             return self.control("backup", ADDRESS, cluster=cluster)
 
-    def test_the_prefix_names_the_newest_backup_after_restores_that_lose_no_backup(self):
-        self.control("backup", ADDRESS)
-        for _ in range(2):
-            made = self.restore_and_back_up(ADDRESS)
-            self.assertTrue(made["new_series"])
-            self.assertEqual(self.control("restore", ADDRESS, "--check")["time"], made["time"])
-            self.assertIn(f"{made['series']}, the series of a restored cluster", self.warnings)
+    def test_a_drill_that_has_the_newest_backup_is_not_chosen(self):
+        real = self.control("backup", ADDRESS)
+        drill = self.restore_and_back_up(ADDRESS)
+        self.assertTrue(drill["new_series"])
+        new = self.enterContext(ChatCluster(1))
+        said = self.control("restore", ADDRESS, cluster=new, status=1)
+        advice, first, second = said.splitlines()[:3]
+        self.assertIn("2 series of backups. Repeat the command with the address", advice)
+        self.assertEqual([first.split()[0], second.split()[0]], [real["series"], drill["series"]])
+        self.assertEqual(["restored at" in line for line in (first, second)], [False, True])
         for option in "--from", "--since":
-            self.control("erasures", "export", "after a drill", option, ADDRESS)
-            self.assertIn("If that was a drill", self.warnings)
+            said = self.control("erasures", "export", "after a drill", option, ADDRESS, status=1)
+            self.assertIn("2 series", said)
+        self.assertEqual(self.control("restore", real["series"], cluster=new)["time"], real["time"])
+        self.assertEqual(self.control("restore", drill["series"], "--check")["time"], drill["time"])
+
         oldest = min(key for key in self.bucket.objects if "/manifest-" in key)
         self.bucket.objects[oldest] = b"damaged", self.bucket.objects[oldest][1]
-        self.assertIn("3 histories", self.control("restore", ADDRESS, "--check", status=1))
+        said = self.control("restore", ADDRESS, "--check", status=1)
+        self.assertRegex(said, f"{real['series']} .* unreadable\n  {drill['series']} ")
+        folder = oldest.partition("manifest-")[0]
+        for key in [key for key in self.bucket.objects if key.startswith(folder)]:
+            del self.bucket.objects[key]
+        self.assertEqual(self.control("restore", ADDRESS, "--check")["time"], drill["time"])
 
     def test_a_series_must_be_named_after_the_restore_of_an_older_backup(self):
         older = self.control("backup", ADDRESS)
         self.cluster.post(self.anna, self.chat, 10)
         self.control("backup", ADDRESS)
         self.restore_and_back_up(older["address"])
-        self.assertIn("2 histories", self.control("restore", ADDRESS, "--check", status=1))
+        self.assertIn("2 series", self.control("restore", ADDRESS, "--check", status=1))
 
     def hold_until_sixteen_run(self, held_method):
         """Answers the first 16 such requests for attachments only when all have arrived."""

@@ -109,11 +109,13 @@ class LostGroups(unittest.TestCase):
         self.assertIn("is damaged", self.refused("100", "--backup", damaged, "--accept-loss"))
         self.assertEqual([list(self.replicas(node)) for node in range(3)], [[0]] * 3)
 
-        # A series that continues an earlier one is that of a restored cluster.
+        # Of two series, the operator must name one.
         for key, stored in list(bucket.objects.items()):
             bucket.objects[re.sub(r"\d{8}T", "20200101T", key)] = stored
-        self.assertIn("If that was a drill", self.refused("100", "--backup", "s3://backups"))
-        self.assertIn("erasures apply", self.recover("100", "--backup", "s3://backups"))
+        choice = self.refused("100", "--backup", "s3://backups", "--accept-loss")
+        self.assertIn("2 series", choice)
+        series = re.findall(r"s3://backups/\S+", choice)[-1]
+        self.assertIn("erasures apply", self.recover("100", "--backup", series))
         self.assertIn("token void", self.recover("1", "--backup", damaged))
         self.await_voters(1, 100)
         self.assertEqual([cluster.entries(self.anna, chat) for chat in self.chats], entries)

@@ -1,6 +1,5 @@
 public import Base
 import HistoryStorage
-import Messages
 import Placement
 import Replication
 import Settings
@@ -23,25 +22,6 @@ extension BackupManifest {
         guard let known, known.index <= index,
             known.flush.number == 0 || known.flush.lineage == lineage
         else { throw .otherHistory(group) }
-    }
-
-    /// Whether the cluster of this backup once had the state of each of the `earlier` backups.
-    ///
-    /// - Parameter readState: gives the state of one group of this backup.
-    public func continues(
-        _ earlier: [BackupManifest], readState: (Group) throws -> Bytes
-    ) throws -> Bool {
-        guard earlier.allSatisfy({ $0.cluster == cluster }) else { return false }
-        return try groups.allSatisfy { group in
-            let image = try group.image(in: readState(group))
-            let messages =
-                group.flush.number > 0 ? try group.machine(MessageMachine.self, in: image) : nil
-            return earlier.allSatisfy {
-                $0.group(
-                    continuedBy: group, timelines: image.rules.timelines, stamps: messages?.stamps)
-                    != nil
-            }
-        }
     }
 
     /// Returns this backup's entry for `group` or for an ancestor, if the history of `group`

@@ -10,8 +10,7 @@ import SystemIO
 /// this value is released.
 ///
 /// A series is a folder in a bucket whose backups continue each other and share their files. A
-/// backup *continues* an earlier one if its cluster once had the state in that earlier backup. A
-/// restored cluster, for example, may begin a new series.
+/// cluster that was restored, or that began empty, begins a new series.
 struct StoredBackup {
     private struct Remote {
         let bucket: Bucket
@@ -24,14 +23,10 @@ struct StoredBackup {
     let files: BackupFolder
     private let remote: Remote?
 
-    /// Warns on `console` if it chooses among several series.
-    ///
     /// - Parameter place: a local folder, or an address in a bucket. The address names a prefix
-    ///   that has series, one series, or one backup's manifest. The first two mean their newest
+    ///   with only one series, a series, or one backup's manifest. The first two mean their newest
     ///   backup.
-    init(at place: String, _ options: BucketOptions, _ console: inout some Console)
-        throws(ControlFailure)
-    {
+    init(at place: String, _ options: BucketOptions) throws(ControlFailure) {
         guard var address = try BucketAddress(place) else {
             // The cluster's name is only needed to check history files. It is in the manifest, so
             // read that first without a name.
@@ -49,6 +44,7 @@ struct StoredBackup {
             try choice.map { [try BackupSeries($0.series, in: bucket)] }
                 ?? BackupSeries.all(in: bucket).filter { !$0.backups.isEmpty }
         }
+        guard all.count <= 1 else { throw try Self.ambiguity(of: all, in: bucket) }
         guard let series = all.last, let backup = choice?.backup ?? series.backups.last,
             let manifest = try address.access({ try series.manifest(of: backup, in: bucket) })
         else {
@@ -58,53 +54,40 @@ struct StoredBackup {
         self.manifest = manifest
         files = BackupFolder(
             scratch.folder.path, cluster: manifest.cluster, name: "\(address)/\(series.name)")
-        let remote = Remote(bucket: bucket, series: series, scratch: scratch)
-        self.remote = remote
-        guard all.count > 1 else { return }
-        guard try files.access({ try continues(all.dropLast(), in: remote) }) else {
-            throw Self.ambiguity(of: all, in: bucket)
-        }
-        console.writeError(
-            "this backup is from \(files.name), the series of a restored cluster. If that was a"
-                + " drill, name an older series: see \"clusterctl backups \(address)\"")
+        remote = Remote(bucket: bucket, series: series, scratch: scratch)
     }
 
-    /// Whether the older series all ended before this backup's series began, and this backup
-    /// continues their last backups. Then they are one history, divided only by restores.
-    private func continues(_ older: ArraySlice<BackupSeries>, in remote: Remote) throws -> Bool {
-        var earlier: [BackupManifest] = []
-        for series in older {
-            do {
-                guard let last = series.backups.last, last < remote.series.name,
-                    let manifest = try series.manifest(of: last, in: remote.bucket)
-                else { return false }
-                earlier.append(manifest)
-            } catch SeriesFailure.unreadable {
-                // The history of an unreadable backup is unknown, so the operator must choose a
-                // series.
-                return false
-            }
+    /// The error that asks the operator to name a series. The newest series is no safe guess: it
+    /// may be that of a drill, or of a cluster which began empty by mistake. A drill writes exactly
+    /// what a real restore writes, so only the operator can tell them apart.
+    private static func ambiguity(
+        of all: [BackupSeries], in bucket: Bucket
+    ) throws(ControlFailure) -> ControlFailure {
+        var lines: String = ""
+        for series in all {
+            let facts: String = try bucket.address.access { try describe(series, in: bucket) }
+            lines += "\n  \(bucket.address)/\(series.name)  \(facts)"
         }
-        return try manifest.continues(earlier) { group in
-            try fetch([group.state])
-            let state = try files.folder.read(group.stateFile.text)
-            try files.folder.remove(group.stateFile.text)
-            return state
-        }
+        let advice: String =
+            "\(bucket.address) has \(all.count) series of backups. Repeat the command with the"
+            + " address of the series that the real cluster wrote last, and not a drill's:"
+        return .bad(advice + lines)
     }
 
-    /// The error that asks the operator to name a series. The newest series is no safe guess,
-    /// because it may be that of a cluster which began empty by mistake.
-    private static func ambiguity(of all: [BackupSeries], in bucket: Bucket) -> ControlFailure {
-        let lines = all.map { series in
-            let newest = series.backups.last.map { ", the newest of \($0)" } ?? ""
-            let count = Quantity.counted(series.backups.count, "backup", "backups")
-            return "\n  \(bucket.address)/\(series.name)  \(count)\(newest)"
+    /// What tells the series from the others.
+    private static func describe(_ series: BackupSeries, in bucket: Bucket) throws -> String {
+        let count: String = Quantity.counted(series.backups.count, "backup", "backups")
+        guard let newest = series.backups.last else { return count }
+        let head: String = "\(count), the newest of \(newest)"
+        do {
+            guard let manifest = try series.manifest(of: newest, in: bucket) else { return head }
+            let size: String = Quantity.bytes(UInt64(clamping: manifest.bytes))
+            let facts: String = "\(head), \(size), cluster \(Table.printable(manifest.cluster))"
+            guard let time = try series.restoreTime(of: manifest, in: bucket) else { return facts }
+            return "\(facts), restored at \(time.iso8601)"
+        } catch SeriesFailure.unreadable {
+            return "\(head), whose manifest is unreadable"
         }
-        return .bad(
-            "\(bucket.address) has backups of \(all.count) histories of the cluster. Name one of"
-                + " these series; \"clusterctl backups\" shows which are of a restored cluster:"
-                + lines.joined())
     }
 
     /// The bytes of those parts whose copies in the backup are neither missing nor damaged.

@@ -185,7 +185,7 @@ struct BucketCheckCommand: Command {
         var check = BucketCheck(of: address, calls)
         (check.acceptsLoss, check.readsAll) = (acceptsLoss, readsAll)
         if let source {
-            let backup = try StoredBackup(at: source, buckets.with(calls.configuration), &console)
+            let backup = try StoredBackup(at: source, buckets.with(calls.configuration))
             try check.repair(from: backup)
         }
         let findings = try check.run()

@@ -47,12 +47,12 @@ struct ErasuresExportCommand: Command {
         let endpoints = source == nil ? try options.endpoints() : nil
         let buckets = self.buckets.with(endpoints?.configuration)
         var base: ErasureList?
-        if let since { base = try ErasureList(in: try StoredBackup(at: since, buckets, &console)) }
+        if let since { base = try ErasureList(in: try StoredBackup(at: since, buckets)) }
         let list: ErasureList
         if let endpoints {
             list = try ErasureList(asking: endpoints)
         } else {
-            list = try ErasureList(in: try StoredBackup(at: source ?? "", buckets, &console))
+            list = try ErasureList(in: try StoredBackup(at: source ?? "", buckets))
         }
         if let base { try Self.expect(base, before: list) }
         try expectNoLoss(by: list, buckets)

@@ -113,7 +113,7 @@ struct LostGroupRecovery {
         in path: String, for row: RosterGroup, _ endpoints: AdminEndpoints,
         _ console: inout some Console
     ) throws(ControlFailure) -> GroupUpload.Source {
-        let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration), &console)
+        let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration))
         let (folder, manifest) = (backup.files, backup.manifest)
         try folder.access { try manifest.expect(cluster: endpoints.configuration.cluster) }
         // Another cluster may have the same name. So ask the nodes whether their groups have had

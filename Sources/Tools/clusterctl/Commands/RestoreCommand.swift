@@ -24,8 +24,8 @@ struct RestoreCommand: Command {
             from separate calls with the same backup and configuration. No node is contacted.
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
-            "clusterctl backups" shows. If the bucket's series (folders of backups) have different
-            histories, give such an address.
+            "clusterctl backups" shows. If the prefix has several series (folders of backups), it
+            lists them and exits with 1: give the address of one.
             Attachments that the cluster had in a bucket go onto the disks, or with --files into a
             prefix that the new cluster then owns. That needs the AWS_ variables of "backup".
             JSON: {cluster, time, shards, membership_groups, runs, bytes, lost, directories}; with
@@ -77,7 +77,7 @@ struct RestoreCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let configuration = onlyChecks && !namesConfiguration ? nil : try options.configuration()
-        let backup = try StoredBackup(at: path, buckets.with(configuration), &console)
+        let backup = try StoredBackup(at: path, buckets.with(configuration))
         defer { withExtendedLifetime(backup) {} }
         let source = backup.files
         var folders: SortedMap<NodeID, Folder> = SortedMap()
