@@ -315,6 +315,14 @@ class Completion(Filled):
                     break
             self.assertTrue(start <= remembered <= end)
 
+    def test_the_cluster_learns_of_an_attempt_that_fails_at_once(self):
+        cluster = self.fill(1, 0)
+        for place, reason in [("s3:/backups", "s3://BUCKET/PREFIX"), ("", "FOLDER is empty")]:
+            told = []
+            result = back_up_with(cluster, place, step("attempted"), told.append)
+            self.assertEqual((result.returncode, told), (2, [0]))
+            self.assertIn(reason, result.stderr)
+
     def test_a_check_needs_no_configuration(self):
         cluster = self.fill(1, 12)
         cluster.run("clusterctl", "backup", self.folder).check_returncode()

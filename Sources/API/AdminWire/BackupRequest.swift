@@ -7,6 +7,9 @@ public import Base
 /// cross-partition command is sent or removed, and no call begins to use an attachment.
 public struct BackupRequest: AdminShape {
     public enum Step: Hashable, Sendable {
+        /// Says that somebody wants a backup, before anything can fail. The cluster expects backups
+        /// from then on. A backup that is running goes on.
+        case attempted
         /// Ends any other backup on this node, and begins the hold.
         case begin
         /// Captures the message groups that this node leads.
@@ -59,6 +62,7 @@ public struct BackupRequest: AdminShape {
     public func writeMembers(into json: inout JSONWriter) {
         json.member("backup", digest: backup)
         switch step {
+        case .attempted: json.member("step", "attempted")
         case .begin: json.member("step", "begin")
         case .captureMessages: json.member("step", "capture-messages")
         case .captureAccounts: json.member("step", "capture-accounts")
@@ -87,6 +91,7 @@ public struct BackupRequest: AdminShape {
         let fields = try AdminFields(value, of: "request")
         backup = try fields.digest("backup")
         switch try fields.text("step") {
+        case "attempted": step = .attempted
         case "begin": step = .begin
         case "capture-messages": step = .captureMessages
         case "capture-accounts": step = .captureAccounts
@@ -99,8 +104,9 @@ public struct BackupRequest: AdminShape {
         case "end": step = .end
         case "completed": step = .completed
         default:
-            let known =
-                "begin, capture-messages, capture-accounts, state, runs, run, keep, end, completed"
+            let known: String =
+                "attempted, begin, capture-messages, capture-accounts, state, runs, run, keep, end,"
+                + " completed"
             throw .invalidField("step", expected: "one of \(known)")
         }
     }

@@ -23,6 +23,8 @@ public enum RookeryPaths {
     public static let settings: ZnodePath = "/rookery/settings"
     /// When the last backup was completed; missing if none was.
     public static let backup: ZnodePath = "/rookery/backup"
+    /// Empty. Its creation time is that of the first attempt at a backup.
+    public static let backupAttempt: ZnodePath = "/rookery/backup-attempt"
     /// Has a child with a `GroupAssignment` for each replica group.
     public static let groups: ZnodePath = "/rookery/groups"
 

@@ -55,7 +55,7 @@ public struct Diagnosis {
         case .linkBroken: BrokenLink.all(in: survey).map(broken)
         case .nodeUnreported:
             survey.unreported.map { problem(code, "\($0) sends no report", on: $0) }
-        case .backupOld: Array(distinct(code).prefix(1))
+        case .backupOld, .upgradeUnfinished: Array(distinct(code).prefix(1))
         case .versionsMixed: distinct(code) + mixedCommits
         case .hookParked, .filesDiffer: distinct(code)
         case .otherCluster: otherClusters
@@ -565,7 +565,7 @@ extension ProblemCode {
         case .restartBlocked: "clusterctl config check FILE"
         case .diskSlow, .nodeOverloaded, .memoryFullSoon, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
-        case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
+        case .versionsMixed, .upgradeUnfinished, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:
             "clusterctl events --level warn"
         case .certificateEnds, .secretsDiffer, .backupOld, .nodeNotice, .filesDiffer, .groupLarge:

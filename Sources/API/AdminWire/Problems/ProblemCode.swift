@@ -27,6 +27,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case memoryFullSoon = "memory_full_soon"
     case clockOff = "clock_off"
     case versionsMixed = "versions_mixed"
+    case upgradeUnfinished = "upgrade_unfinished"
     case certificateEnds = "certificate_ends"
     case backupOld = "backup_old"
     case bucketFailing = "bucket_failing"
@@ -60,7 +61,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow, .nodeOverloaded,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
-            .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing:
+            .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing,
+            .upgradeUnfinished:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
@@ -81,7 +83,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeNotReady, .linkSlow, .bucketFailing: 10
         case .replicaBehind: 30
         case .diskSlow, .clientsRefused, .changeStuck: 60
-        case .versionsMixed: 86_400
+        case .versionsMixed, .upgradeUnfinished: 86_400
         }
     }
 
@@ -139,12 +141,14 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clockOff:
             "For 5 s, a node's clock has been more than 1 s from the median of its own clock and those that it has heard in the last 10 s. If there are only two clocks, one of them stands for the median. `clusterctl status` also compares the clocks of nodes that have no link."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
+        case .upgradeUnfinished:
+            "For 24 hours, all running nodes have supported a newer format than the cluster writes."
         case .certificateEnds:
             "A certificate of a node, of its chain or of an authority is in the last quarter of its validity, and ends within 14 days. It is critical from its end on."
         case .backupOld:
-            "The last complete backup is older than `backup.ageSecondsMaximum`. If a"
-                + " configuration file sets that key, a cluster without any backup counts from its"
-                + " first start."
+            "The last complete backup is older than `backup.ageSecondsMaximum`. A cluster"
+                + " without any backup counts from the first attempt at one, or from its first"
+                + " start if a configuration file sets that key."
         case .clientsRefused:
             "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
         case .checkFailing:
@@ -213,6 +217,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "The times in its log are wrong, and it may refuse valid certificates. If most clocks"
                 + " are off, the times of messages are wrong too."
         case .versionsMixed: "What needs the new version stays off."
+        case .upgradeUnfinished:
+            "The features and protections that need the new format stay off."
         case .certificateEnds: "From its end on, apps and browsers cannot connect with TLS."
         case .backupOld: "A restore would lose everything since then."
         case .clientsRefused: "Clients wait and try again, so users see delays."
@@ -296,6 +302,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .memoryFullSoon: "Add memory or raise the limit."
         case .clockOff: "Repair the time service of its machine."
         case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."
+        case .upgradeUnfinished:
+            "When you are sure that you will not go back, run `clusterctl upgrade finish`."
         case .certificateEnds:
             "Replace the file that the message names. The node reads it within a second."
         case .backupOld: "Repair the job that makes backups, or run `clusterctl backup`."

@@ -228,6 +228,7 @@ extension NodeInstance {
             case .confirm(let group, let number):
                 submit(.counts(of: group), for: .backup(number, group), at: moment)
             case .began: record(.backup, .begun)
+            case .recordAttempt: recordBackupAttempt(at: moment)
             case .recordCompletion(let connection):
                 let time = agreed(moment).wall
                 carryOutOrder(.recordBackup(at: time, tables: tables, for: connection), at: moment)

@@ -39,6 +39,8 @@ package struct BackupSource: Sendable {
         case confirm(ReplicaGroupID, backup: UInt64)
         /// A backup has begun. Record that in the audit log.
         case began
+        /// Record in the tables that a backup was attempted, unless they know of one.
+        case recordAttempt
         /// Write the time of the completed backup into the tables, and answer.
         case recordCompletion(for: ConnectionID)
         /// Answer with the `captures` and these history files.
@@ -161,10 +163,12 @@ package struct BackupSource: Sendable {
         _ history: HistoryStore, _ replicas: ReplicaSet, at now: Instant
     ) {
         func answer(_ answer: AdminAnswer) { directives.append(.answer(answer, to: connection)) }
-        guard [.begin, .completed].contains(request.step) || continues(request.backup, at: now)
+        let needsNoBackup: [BackupRequest.Step] = [.attempted, .begin, .completed]
+        guard needsNoBackup.contains(request.step) || continues(request.backup, at: now)
         else { return answer(refusalOfEndedBackup) }
         var runs: [BackupStatus.File] = []
         switch request.step {
+        case .attempted: directives.append(.recordAttempt)
         case .begin where !facts.isRegistered:
             return answer(.refusal(503, "not_ready", "this node is not registered"))
         case .begin:

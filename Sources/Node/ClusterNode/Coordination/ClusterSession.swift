@@ -36,6 +36,8 @@ package enum TableChange: Hashable, Sendable {
     case keptRetention
     /// A change of the node list or the assignments, for an operator who waits on this connection.
     case order(for: ConnectionID)
+    /// The first attempt at a backup. Nobody waits, because the next attempt tries again.
+    case backupAttempt
     /// The time of the last backup, for an operator who waits on this connection.
     case backup(for: ConnectionID)
 }

@@ -25,9 +25,11 @@ extension NodeInstance {
         (readings.isFenced, readings.requestsWaiting) = (isFenced, router.waitingCount)
         readDisk(into: &readings, at: now)
         readPeers(into: &readings, at: moment)
-        // If backups are expected and none was made yet, count from the cluster's creation.
-        let began: WallTime? = isCurrent && plan.settings.expectsBackups ? tables.began : nil
-        if let since = tables.lastBackup ?? began,
+        // Without any backup, count from when one was first expected: from the cluster's creation
+        // if the configuration file says so, and otherwise from the first attempt.
+        let expected: WallTime? =
+            plan.settings.expectsBackups ? tables.began : tables.firstBackupAttempt
+        if let since = tables.lastBackup ?? (isCurrent ? expected : nil),
             BackupTable(completed: since).overdueAge(at: readings.agreedTime, plan.settings) != nil
         {
             readings.withoutBackupSince = since
@@ -45,6 +47,7 @@ extension NodeInstance {
                 symptom.isCritical = sighting.claim != nil
                 return symptom
             }
+        if let symptom = unfinishedUpgrade { readings.findings.append(symptom) }
         return readings
     }
 

@@ -61,6 +61,8 @@ struct ClusterTables: Sendable {
     private(set) var inheritedRecoveries: Set<ReplicaGroupID> = []
     /// When the last backup was completed; nil if none was.
     private(set) var lastBackup: WallTime?
+    /// When somebody first tried to make a backup; nil if nobody has.
+    @OnHeap private(set) var firstBackupAttempt: WallTime?
     /// When the cluster began: the time at which the first controller created the ring's znode.
     private(set) var began: WallTime?
     /// Paths whose newest bytes do not decode, ascending. Their last good tables are in force.
@@ -258,6 +260,8 @@ struct ClusterTables: Sendable {
         read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
             tables.lastBackup = try BackupTable(decoding: bytes).completed
         }
+        // This znode has no data, and `read` takes its creation time.
+        read(RookeryPaths.backupAttempt, machine, &changes) { (_, _) throws(DecodeFailure) in }
         if case .only(let groups, _) = scope, groups.isEmpty { return changes }
         readGroups(in: scope, machine, &changes)
         return changes
@@ -400,6 +404,7 @@ struct ClusterTables: Sendable {
             guard seen[path]?.change != stat.mzxid else { return }
             seen[path] = (stat.mzxid, stat.version)
             if path == RookeryPaths.ring { began = stat.ctime }
+            if path == RookeryPaths.backupAttempt { firstBackupAttempt = stat.ctime }
             undecodable.removeAll { $0 == "\(path)" }
             guard let data, !data.isEmpty else { return }
             do throws(DecodeFailure) {

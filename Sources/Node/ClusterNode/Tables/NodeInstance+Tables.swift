@@ -141,6 +141,15 @@ extension NodeInstance {
         return false
     }
 
+    /// Makes the cluster expect backups. Only the first attempt counts, so that a job that fails
+    /// every night does not put the warning off. The tree refuses the write if another node was
+    /// quicker.
+    mutating func recordBackupAttempt(at moment: Moment) {
+        guard tables.lastBackup == nil, tables.firstBackupAttempt == nil else { return }
+        let operation: MultiOperation = tables.writing(Bytes(), to: RookeryPaths.backupAttempt)
+        writeTables([operation], for: .backupAttempt, at: moment)
+    }
+
     mutating func carryOutOrder(_ order: TableOrder, at moment: Moment) {
         switch order {
         case .answer(let reply): answerOperators([reply])
@@ -168,7 +177,7 @@ extension NodeInstance {
             answerOperators([TableOrder.reply(to: format, error, upgradeStatus, for: caller)])
         case .assignment(let group):
             if error == nil { reconciler.call { $0.voters.writeSucceeded(for: group) } }
-        case .record, .keptRetention, .automaticUpgrade: break
+        case .record, .keptRetention, .automaticUpgrade, .backupAttempt: break
         case .order(let caller): _ = admin.call { $0.resume(caller, with: .written(error)) }
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])

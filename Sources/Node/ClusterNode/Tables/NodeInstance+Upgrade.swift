@@ -37,6 +37,22 @@ extension NodeInstance {
         return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
     }
 
+    /// The symptom of a cluster that lacks only `clusterctl upgrade finish`. Nodes that are away do
+    /// not count, so that a dead node cannot hide it.
+    var unfinishedUpgrade: Symptom? {
+        let supported: ClusterFormat = plan.formats.upperBound
+        guard tables.format < supported, tables.isFormatServed, tables.areComplete, !isFenced,
+            upgradeStatus.nodes.allSatisfy({ $0.formats?.contains(supported) ?? true })
+        else { return nil }
+        var detail: String =
+            "the upgrade is not finished: the cluster still writes format \(tables.format.digits)"
+        if !tables.format.has(.keyedLinks) {
+            detail += ". Its protections, such as encrypted links and the refusal of plain text"
+            detail += " from other machines, begin only with \"clusterctl upgrade finish\""
+        }
+        return Symptom(.upgradeUnfinished, detail: detail)
+    }
+
     /// Whether the disk has a format that the previous release serves: its own, or the one before
     /// it. A new node has a lower one until it has read the tables.
     public var hasFormatOfPreviousRelease: Bool {

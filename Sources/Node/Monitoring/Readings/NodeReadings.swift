@@ -84,7 +84,7 @@ public struct NodeReadings: Sendable {
 
     /// When the cluster's last backup was completed; nil if none was.
     public var lastBackup: WallTime?
-    /// If the next backup is overdue: the time of the last one, or else when the cluster began.
+    /// If the next backup is overdue: the time of the last one, or else since when one is expected.
     public var withoutBackupSince: WallTime?
     /// This node's state in the cluster's node list.
     public var rosterState: NodeRecord.State = .active
@@ -95,7 +95,8 @@ public struct NodeReadings: Sendable {
     public var groupsOfFile: [GroupPlan] = []
     /// The replica moves, node removals and splits that are in progress.
     public var changes: [RunningChange] = []
-    /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.
+    /// Symptoms of groups that are large or badly placed, of slow links, of other clusters, and of
+    /// an unfinished upgrade.
     public var findings: [Symptom] = []
 
     public init(

@@ -99,8 +99,9 @@ extension SymptomFinder {
         guard let since = readings.withoutBackupSince else { return [] }
         let what =
             readings.lastBackup == nil
-            ? "the cluster has had no backup since it began" : "the last backup was completed"
-        return [Symptom(.backupOld, detail: "\(what) at \(since.iso8601)")]
+            ? "the cluster has had no backup, and has expected one since"
+            : "the last backup was completed at"
+        return [Symptom(.backupOld, detail: "\(what) \(since.iso8601)")]
     }
 
     private func aged(_ symptom: Symptom, since: Instant) -> Symptom {

@@ -30,55 +30,38 @@ struct BackupCommand: Command {
             series, new_series, sent_files, sent_bytes, deleted_backups, deleted_files, other_series}.
             """)
 
-    private static let keptMaximum = 10_000
+    /// How long the nodes get to confirm the attempt, so that one that hangs causes little delay.
+    private static let attemptTimeout: Duration = .seconds(2)
 
-    private let path: String
-    /// The bucket's address; nil for a backup into a folder.
-    private let address: BucketAddress?
-    private let keptCount: Int?
-    private let acceptsLoss: Bool
-    private let buckets: BucketOptions
+    /// `run` checks them only after it has told the cluster of the attempt. A timer with a mistyped
+    /// address must lead to `backup_old` like any other job that never succeeds.
+    private let arguments: CommandArguments
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        path = arguments.operands[0]
-        guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard !arguments.has("--node") else {
             throw .usage("--node cannot be used: a backup needs the leaders of all groups")
         }
-        acceptsLoss = arguments.has("--accept-loss")
-        address = try BucketAddress(path)
-        buckets = try BucketOptions(arguments)
-        keptCount = arguments.options["--keep"].map { Int($0) ?? 0 }
-        guard (1...Self.keptMaximum).contains(keptCount ?? 1) else {
-            throw .usage("--keep must be a number of backups from 1 to \(Self.keptMaximum)")
-        }
-        guard var prefix = address else {
-            guard keptCount == nil, !arguments.has("--scratch") else {
-                throw .usage("--keep and --scratch need a bucket: a folder has one backup")
-            }
-            return
-        }
-        // A series is a folder in the bucket whose backups continue each other. An address may end
-        // with the name of a series only in commands that read a backup.
-        guard prefix.removeChoice() == nil else {
-            throw .usage("a backup chooses its series itself: name only \(prefix)")
-        }
+        self.arguments = arguments
     }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
+        // The answers do not matter: the backup itself reports the nodes that fail.
+        let attempt = AdminRoutes.backup(BackupRequest(.attempted, of: 0))
+        _ = try endpoints.limited(to: Self.attemptTimeout).askAll(attempt)
+        let wanted: BackupOptions = try BackupOptions(arguments)
         let cluster = endpoints.configuration.cluster
-        guard let address else {
-            let folder = try FolderTarget(path, cluster: cluster)
-            try backUp(endpoints, to: folder, &console).write(options, &console)
+        guard let address = wanted.address else {
+            let folder = try FolderTarget(wanted.path, cluster: cluster)
+            try backUp(endpoints, to: folder, wanted, &console).write(options, &console)
             return .good
         }
         let bucket = try BucketTarget(
-            address, cluster: cluster, id: endpoints.clusterID, keeping: keptCount,
-            buckets.with(endpoints.configuration))
-        var summary = try backUp(endpoints, to: bucket, &console)
+            address, cluster: cluster, id: endpoints.clusterID, keeping: wanted.keptCount,
+            wanted.buckets.with(endpoints.configuration))
+        var summary = try backUp(endpoints, to: bucket, wanted, &console)
         for warning in bucket.warnings { console.writeError(warning) }
         if let failure = bucket.pruningFailure { throw failure }
         bucket.describe(in: &summary)
@@ -87,12 +70,13 @@ struct BackupCommand: Command {
     }
 
     private func backUp(
-        _ endpoints: AdminEndpoints, to target: any BackupTarget, _ console: inout some Console
+        _ endpoints: AdminEndpoints, to target: any BackupTarget, _ wanted: BackupOptions,
+        _ console: inout some Console
     ) throws(ControlFailure) -> BackupSummary {
         // Keep the target alive, because it holds the lock of its folder.
         defer { withExtendedLifetime(target) {} }
         var transfer = BackupTransfer(from: endpoints, to: target)
-        transfer.acceptsLoss = acceptsLoss
+        transfer.acceptsLoss = wanted.acceptsLoss
         let manifest = try transfer.run()
         // These are the history files of which only the earlier backup had an intact copy.
         let rescued = transfer.rescuedRuns.map(\.name.description)
@@ -141,5 +125,40 @@ struct BackupCommand: Command {
             "the backup is complete, but the cluster has not recorded its time, and may call its"
                 + " last backup too old: " + reasons.joined(separator: "; "))
         return false
+    }
+}
+
+/// What the command line says about the backup.
+private struct BackupOptions {
+    private static let keptMaximum = 10_000
+
+    let path: String
+    /// The bucket's address; nil for a backup into a folder.
+    let address: BucketAddress?
+    let keptCount: Int?
+    let acceptsLoss: Bool
+    let buckets: BucketOptions
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        path = arguments.operands[0]
+        guard !path.isEmpty else { throw .usage("FOLDER is empty") }
+        acceptsLoss = arguments.has("--accept-loss")
+        address = try BucketAddress(path)
+        buckets = try BucketOptions(arguments)
+        keptCount = arguments.options["--keep"].map { Int($0) ?? 0 }
+        guard (1...Self.keptMaximum).contains(keptCount ?? 1) else {
+            throw .usage("--keep must be a number of backups from 1 to \(Self.keptMaximum)")
+        }
+        guard var prefix = address else {
+            guard keptCount == nil, !arguments.has("--scratch") else {
+                throw .usage("--keep and --scratch need a bucket: a folder has one backup")
+            }
+            return
+        }
+        // A series is a folder in the bucket whose backups continue each other. An address may end
+        // with the name of a series only in commands that read a backup.
+        guard prefix.removeChoice() == nil else {
+            throw .usage("a backup chooses its series itself: name only \(prefix)")
+        }
     }
 }

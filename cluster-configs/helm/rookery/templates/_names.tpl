@@ -43,6 +43,12 @@ cluster={{ include "rookery.cluster" . }},initialNodes={{ int .Values.initialNod
 {{- /* Only the pod network reaches the ports: refusals.yaml allows no other Service here. */}}
 {{- $_ := set $settings "trustedNetworks" (list "0.0.0.0/0" "::/0") }}
 {{- end }}
+{{- /* With this key the nodes expect backups, also if the CronJob's pod never starts. */}}
+{{- $backup := $settings.backup | default dict }}
+{{- if and .Values.backup.to (not (hasKey $backup "ageSecondsMaximum")) }}
+{{- $_ := set $backup "ageSecondsMaximum" 691200 }}
+{{- $_ := set $settings "backup" $backup }}
+{{- end }}
 {{- $_ := set $settings "cluster" (include "rookery.cluster" .) }}
 {{- $_ := set $settings "stateDirectory" "/var/lib/rookery" }}
 {{- $_ := set $settings "secretDirectory" "/etc/rookery/secrets" }}

@@ -41,6 +41,7 @@ struct BackupSourceTests {
                 switch directive {
                 case .confirm(let group, _): "confirm \(group)"
                 case .began: "began"
+                case .recordAttempt: "record attempt"
                 case .recordCompletion: "note completion"
                 case .respond: "respond"
                 case .answer: "answer"

@@ -39,6 +39,34 @@ struct BackupRecordTests {
         #expect(try warns(after: 4) == expectsBackups)
     }
 
+    @Test("a cluster whose backups all fail is told so, one interval after the first attempt")
+    func onlyAttempted() throws {
+        var cluster: Cluster = try Cluster(1, shards: 1) { $0.backupAgeMaximum = .seconds(10) }
+        cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 1)
+        func warns(after seconds: Int) throws -> Bool {
+            cluster.pass(.seconds(seconds))
+            let problems = try Problem.decodeList(
+                try cluster.ask(AdminRoutes.problems(), at: 0).body)
+            return problems.contains { $0.code == "backup_old" }
+        }
+        func send(_ step: BackupRequest.Step) throws {
+            let response = try cluster.ask(AdminRoutes.backup(BackupRequest(step, of: 0)), at: 0)
+            #expect(response.status == 200)
+        }
+        #expect(try !warns(after: 14))
+        try send(.attempted)
+        #expect(try !warns(after: 7))
+        // A further attempt does not put the warning off, and a restart does not forget it.
+        try send(.attempted)
+        #expect(try warns(after: 7))
+        cluster.kill(0)
+        try cluster.start(0)
+        cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 1)
+        #expect(try warns(after: 20))
+        try send(.completed)
+        #expect(try !warns(after: 4))
+    }
+
     @Test("the znode has a time", arguments: ["x", "{}", #"{"completed":-1}"#])
     func undecodable(text: String) {
         #expect(throws: DecodeFailure.self) { try BackupTable(decoding: Bytes(text)) }

@@ -202,6 +202,32 @@ struct UpgradeTests {
             cluster.nodes[0].observations.contains(.audit(AuditedChange(.upgrade(next), .done))))
     }
 
+    @Test("an unfinished upgrade is reported, and costs no redundancy", .needsOptimizer)
+    func unfinished() throws {
+        var cluster: Cluster = try Self.olderCluster()
+        cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 3)
+        func reported() throws -> [Problem] {
+            cluster.pass(.seconds(15))
+            let overview = try Overview.decode(try cluster.ask(AdminRoutes.overview(), at: 0).body)
+            return Diagnosis.problems(in: overview.survey).filter {
+                $0.code == "upgrade_unfinished"
+            }
+        }
+        for node in 0..<3 {
+            #expect(try reported().isEmpty)
+            try cluster.install(ClusterFormat.supported, at: node)
+            cluster.nodes[node].instance?.beginMonitoring(pages: [], replicasCount: 3)
+        }
+        let problems: [Problem] = try reported()
+        #expect(problems.map(\.isPending) == [true])
+        #expect(problems.allSatisfy { $0.what.contains("plain text") })
+        #expect(Redundancy(problems).isComplete)
+
+        #expect(try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0).status == 200)
+        cluster.waitForFormat(.newest)
+        #expect(try reported().isEmpty)
+    }
+
     @Test("a recovery of the coordination group does not undo an upgrade", .needsOptimizer)
     func lostUpgrade() throws {
         var cluster: Cluster = try Self.olderCluster()
