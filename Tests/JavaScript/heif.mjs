@@ -62,7 +62,8 @@ for (const broken of [
   photo({ ...exif, method: 2 }),
   photo({ ...exif, length: 0 }),
   photo({ ...exif, length: 2 ** 32 - 1 }),
+  photo({ ...exif, trailer: box("moov", box("udta", PLACE)) }),
   photo(exif).subarray(0, -1),
 ]) {
-  await assert.rejects(prepared(broken), { code: "unreadable" });
+  await assert.rejects(prepared(broken), { code: "unremovable_metadata" });
 }

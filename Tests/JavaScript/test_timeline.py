@@ -30,6 +30,9 @@ class Timeline(unittest.TestCase):
     def test_a_video_loses_its_place(self):
         self.run_script("videos.mjs")
 
+    def test_a_webm_video_loses_its_place(self):
+        self.run_script("matroska.mjs")
+
     def test_a_heic_photo_loses_its_place(self):
         self.run_script("heif.mjs")
 

@@ -91,6 +91,18 @@ class Pictures(FileCheck):
         tab.button("Send").click()
         self.assertEqual(self.received(2)[-1], content)
 
+    def test_a_raw_photo_goes_only_as_a_file(self):
+        raw = {"name": "pier.dng", "mimeType": "x/y", "buffer": b"II*\0+52.5+013.4/"}
+        tab = self.log_in(self.anna, self.chat)
+        self.attach(tab, raw)
+        refusal = tab.page.get_by_text("This file may tell where it was made")
+        expect(refusal).to_be_visible()
+        tab.button("Send").click()
+        tab.page.get_by_label("Send as files").check()
+        expect(refusal).to_be_hidden()
+        tab.button("Send").click()
+        self.assertEqual(self.received(1), [raw["buffer"]])
+
     def test_five_photos_cost_a_phone_500_kb_at_most_until_one_is_opened(self):
         anna = self.log_in(self.anna, self.chat)
         self.attach(anna, *[{**photo(), "name": f"pier-{number}.jpg"} for number in range(5)])

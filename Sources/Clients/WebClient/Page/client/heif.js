@@ -7,7 +7,7 @@ import { readBox } from "./videos.js";
 /** XMP is an item of the type `mime`. */
 const METADATA_ITEM_TYPES = ["Exif", "mime"];
 /** Phones append further boxes, with a video of the moment or with their own metadata. */
-const PICTURE_BOX_TYPES = ["ftyp", "meta", "mdat", "moov"];
+const PICTURE_BOX_TYPES = ["ftyp", "meta", "mdat"];
 /** Each tile of a photo is an item, and has a box. */
 const HEIF_BOXES_MAXIMUM = 10_000;
 
@@ -19,6 +19,8 @@ const HEIF_BOXES_MAXIMUM = 10_000;
 export async function withoutHEIFMetadata(blob) {
   const bytes = new Uint8Array(await blob.arrayBuffer());
   const boxes = await childBoxes(blob, { type: "", start: 0, body: 0, end: blob.size });
+  // An animation, or a Canon's raw file. Its tracks have metadata of their own.
+  if (boxes.some(({ type }) => type === "moov")) throw new Error("the photo has tracks");
   const parts = await childBoxes(blob, boxOfType(boxes, "meta"), 4);
   const list = boxOfType(parts, "iinf");
   const items = new Set();

@@ -1,5 +1,5 @@
 // Makes a picture fit for sending: scaled, without metadata, and with a thumbnail. A video only
-// loses its metadata.
+// loses its metadata. A picture or a video that would keep its metadata is refused.
 import { RookeryError } from "./errors.js";
 import { readPicture } from "./formats.js";
 import { withoutHEIFMetadata } from "./heif.js";
@@ -13,6 +13,10 @@ import { withoutMetadata } from "./videos.js";
  * @typedef {{blob: Blob, width: number, height: number}} EncodedPicture
  */
 
+// A browser gives no type if its system does not know the ending, and Node.js never gives one.
+const PICTURE_ENDINGS = /\.(jpe?g|png|webp|gif|avif|hei[cf]|hif|jxl|tiff?)$/i;
+const RAW_ENDINGS = /\.(3fr|arw|cr[23w]|dng|[enp]ef|[eos]rf|gpr|iiq|[mns]rw|raf|rw[2l]|sr2|x3f)$/i;
+const VIDEO_ENDINGS = /\.(mp4|m4v|mov|3gp|webm|mkv|avi|m2ts|lrv|insv)$/i;
 const SOURCE_LIMITS = { pixels: 65e6, bytes: 128 << 20 };
 const PICTURE_LIMITS = { pixels: 4e6, bytes: 2e6, quality: 0.85 };
 /** The text of a long screenshot must stay readable. Safari's canvas allows little more. */
@@ -30,12 +34,14 @@ let lastPreparation = Promise.resolve();
 /** @param {Blob & {name?: string}} blob */
 export function prepareFile(blob) {
   const file = { blob, name: blob.name ?? "file", type: blob.type };
-  const isVideo = /^video\/(mp4|quicktime|3gpp|x-m4v)/.test(blob.type);
-  // A browser gives no type if its system does not know the ending.
-  const isPicture = /^image\/(?!svg)/.test(blob.type) || /\.hei[cf]$/i.test(file.name);
+  const hasEnding = (/** @type {RegExp} */ endings) => endings.test(file.name);
+  const isPicture = /^image\/(?!svg)/.test(blob.type)
+    || [PICTURE_ENDINGS, RAW_ENDINGS].some(hasEnding);
+  const isVideo = /^video\//.test(blob.type) || (!isPicture && hasEnding(VIDEO_ENDINGS));
   if (!isVideo && !isPicture) return Promise.resolve(file);
   const prepare = isVideo ? prepareVideo : preparePicture;
-  const prepared = preparedFiles.get(blob) ?? lastPreparation.then(() => prepare(file));
+  const prepared = preparedFiles.get(blob)
+    ?? lastPreparation.then(() => prepare(file)).catch(refuseUncleaned);
   preparedFiles.set(blob, prepared);
   lastPreparation = Promise.allSettled([lastPreparation, prepared]).then(Boolean);
   return prepared;
@@ -46,22 +52,30 @@ export function refuseUnreadable({ message }) {
   throw new RookeryError({ code: "unreadable", retry: "no", message });
 }
 
+/** @type {(failure: Error) => never} */
+function refuseUncleaned(failure) {
+  if (/^Not(Readable|Found)Error$/.test(failure.name)) refuseUnreadable(failure);
+  const message = `the place where the file was made cannot be removed: ${failure.message}. `
+    + "To send the file unchanged, pass {blob, name, type} in its place";
+  throw new RookeryError({ code: "unremovable_metadata", retry: "no", message });
+}
+
 /** @type {(file: PreparedFile) => Promise<PreparedFile>} */
 async function prepareVideo(file) {
-  return { ...file, blob: await withoutMetadata(file.blob).catch(refuseUnreadable) };
+  return { ...file, blob: await withoutMetadata(file.blob) };
 }
 
 /** @type {(file: PreparedFile) => Promise<PreparedFile>} */
 async function preparePicture({ blob, name, type }) {
-  const asFile = { blob, name, type: "application/octet-stream" };
-  if (blob.size > SOURCE_LIMITS.bytes) return asFile;
-  const found = await readPicture(blob).catch(refuseUnreadable);
-  if (!found) return asFile;
+  if (blob.size > SOURCE_LIMITS.bytes) throw new Error("the picture has over 128 MiB");
+  const found = await readPicture(blob);
+  if (!found) throw new Error("the picture is no JPEG, PNG, WebP, GIF, AVIF or HEIF file");
   const { width, height, isAnimated, isHEIF, clean } = found;
-  const cleaned = () => (clean ? blobOfBytes(clean, type) : blob);
+  const cleaned = () => blobOfBytes(clean ?? "", type);
   const asCleanFile = async () => ({
-    ...asFile,
-    blob: isHEIF ? await withoutHEIFMetadata(blob).catch(refuseUnreadable) : cleaned(),
+    blob: isHEIF ? await withoutHEIFMetadata(blob) : cleaned(),
+    name,
+    type: "application/octet-stream",
   });
   if (!width) return asCleanFile();
   if (isAnimated || width * height > SOURCE_LIMITS.pixels || !globalThis.OffscreenCanvas) {

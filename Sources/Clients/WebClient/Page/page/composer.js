@@ -346,6 +346,8 @@ export class Composer {
     if (!(text || attached?.length || recorded.length) || this.#input.readOnly) return;
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
+    // The tray says why. A recording waits there too.
+    if (tray?.hasRefusedFile) return this.#addFiles(recorded);
     const files = [...recorded, ...(tray?.take() ?? [])];
     const fields = {
       ...mentionFields(this.#members, text),

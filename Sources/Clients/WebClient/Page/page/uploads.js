@@ -15,6 +15,7 @@ export function uploadRefusals(client) {
     not_allowed: t("This server takes no files."),
     overloaded: t("This server takes no files at the moment."),
     unreadable: t("This file cannot be read."),
+    unremovable_metadata: t("This file may tell where it was made. Use “Send as files”."),
   };
 }
 

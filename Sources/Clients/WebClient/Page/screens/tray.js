@@ -12,16 +12,16 @@ import { uploadRefusals } from "../page/uploads.js";
  * @typedef {object} ChosenFile
  * @property {any} file As `client.sendFiles` takes it.
  * @property {any} [prepared]
+ * @property {any} [failure] Why it cannot be prepared.
  * @property {HTMLElement} node
  * @property {HTMLElement} detail
  */
 
 const FILES_MAXIMUM = 16;
 
-/** @param {ChosenFile} item */
-function isChosenMedia({ file }) {
-  const isMedia = /^(image\/(?!svg)|video\/)/.test(file.type) || /\.hei[cf]$/i.test(file.name);
-  return isMedia && file instanceof Blob;
+/** @param {ChosenFile} item The library returns other files at once, and as they are. */
+function isChosenMedia({ file, prepared }) {
+  return file instanceof Blob && prepared?.blob !== file;
 }
 
 export class FileTray {
@@ -57,6 +57,11 @@ export class FileTray {
     this.#show(this.items);
   }
 
+  /** Whether the user must first remove a file, or choose to send it unchanged. */
+  get hasRefusedFile() {
+    return !this.#asFiles.checked && this.items.some(({ failure }) => failure);
+  }
+
   /** Removes all files, and returns them for `client.sendFiles`. */
   take() {
     const files = this.items.map((item) => this.#toSend(item));
@@ -85,12 +90,14 @@ export class FileTray {
   #describe(item) {
     const file = this.#toSend(item);
     const { size } = file.blob ?? file;
-    if (isChosenMedia(item) && !file.blob) return t("One moment …");
+    if (isChosenMedia(item) && !file.blob) {
+      if (!item.failure) return t("One moment …");
+      return problem(explain(item.failure, uploadRefusals(this.#client)));
+    }
     if (size > this.#client.session?.limits.attachment_bytes) {
       return problem(uploadRefusals(this.#client).too_large);
     }
-    const isUntouched = file === item.prepared && file.blob === item.file;
-    return isUntouched ? t("Goes as a file, with place and time") : fileSize(size);
+    return fileSize(size);
   }
 
   /** @param {any} file */
@@ -112,8 +119,12 @@ export class FileTray {
   /** @param {ChosenFile} item */
   async #preview(item) {
     if (isChosenMedia(item)) {
-      item.prepared = await this.#client.attachments.prepare(item.file);
-      fill(item.detail, this.#describe(item));
+      try {
+        item.prepared = await this.#client.attachments.prepare(item.file);
+      } catch (error) {
+        item.failure = error;
+      }
+      this.redraw();
     }
     const { blob, type, thumbnail_offset: offset } = item.prepared ?? item.file;
     if (!blob || !isPicture({ type })) return;
