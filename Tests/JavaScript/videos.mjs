@@ -22,6 +22,7 @@ const join = (...parts) => Buffer.concat(parts);
 const box = (type, ...parts) => join(header(8 + join(...parts).length, type), ...parts);
 const longBox = (type, body) => join(longHeader(16 + body.length, type), body);
 const frames = box("mdat", box("udta", Buffer.from("frames that look like a box")));
+const media = box("mdia", box("hdlr", Buffer.alloc(8), Buffer.from("vide")));
 
 async function prepared(bytes, type = "video/mp4") {
   const file = await prepareFile(new Blob([bytes], { type }));
@@ -31,7 +32,7 @@ async function prepared(bytes, type = "video/mp4") {
 
 for (const make of [box, longBox]) {
   const video = (type, body) => {
-    const track = make("trak", join(box("tkhd"), make(type, body), Buffer.alloc(4)));
+    const track = make("trak", join(media, make(type, body), Buffer.alloc(4)));
     return join(box("ftyp"), make(type, body), frames, make("moov", join(track, make(type, body))));
   };
   for (const type of ["udta", "meta", "uuid", "free", "skip"]) {

@@ -25,7 +25,7 @@ export class Attachments {
     return /^a-[0-9a-f]{16}$/.test(id);
   }
 
-  /** Removes a picture's or a video's metadata, or throws. A picture is scaled, with a thumbnail. */
+  /** Removes the metadata of a picture or a video, or throws. A picture is also scaled. */
   prepare(file) {
     return prepareFile(file);
   }
