@@ -85,8 +85,8 @@ public struct Download: Sendable {
             "Content-Disposition": "\(disposition); filename*=UTF-8''\(name.take().text ?? "")",
             "X-Content-Type-Options": "nosniff",
             "Content-Security-Policy": "default-src 'none'; sandbox", "Accept-Ranges": "bytes",
-            "ETag": entityTag(of: id), "Cache-Control": "private, max-age=86400",
-            "Vary": "Authorization",
+            // An HTTP cache would keep the file on the user's disk after the log-in has ended.
+            "ETag": entityTag(of: id), "Cache-Control": "no-store",
         ]
     }
 

@@ -102,6 +102,13 @@ struct BrowserTests {
         #expect(response.headers["Access-Control-Allow-Origin"] == (may ? origin : nil))
     }
 
+    @Test mutating func `no HTTP cache may keep a file or a part of it`() throws {
+        for headers in [[], [("Range", "bytes=1-")], [("If-None-Match", Self.tag)]] {
+            let response = try download(headers)
+            #expect(response.headers["Cache-Control"] == "no-store")
+        }
+    }
+
     @Test mutating func `a file that the client has is not sent again`() throws {
         for tags in [Self.tag, #""b", W/\#(Self.tag)"#, "*"] {
             let response = try download([("If-None-Match", tags), ("Range", "bytes=9-")])
