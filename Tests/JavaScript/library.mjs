@@ -461,7 +461,8 @@ check("a key creates users, imports, and acts on behalf of them", async () => {
 });
 
 check("a profile keeps its `about` through a sync, and loses it once it is cleared", async () => {
-  const { anna, ben } = await pair();
+  const { anna, ben, chat: group } = await pair();
+  await ben.chats.accept(group);
   await ben.people.changeOwn({ about: "At sea" });
   const { name } = await anna.people.fetch(ben.user);
   const chat = await ben.chats.openDirect(anna.user);

@@ -101,13 +101,15 @@ class Door(Check):
         self.assertNotEqual(open_notes(), notes)
 
     def test_the_accounts_of_an_app_are_mentioned_by_their_display_names(self):
-        app = Bot("shop", "--may", "users")
+        app = Bot("shop", "--may", "users,members")
         users = [
             app.call("POST", "/v1/users", external=unused_name("id"), display_name=name)["user"]
             for name in ("Eva Novak", "José Ruiz", "José Vega", "Ольга")
         ]
         group = {"kind": "group", "members": users, "history": "all"}
         chat = self.anna.call("POST", "/v1/chats", **group)["chat"]
+        for user in users:
+            app.accept_for(user, chat)
         tab = self.log_in(self.anna, chat)
         expect(tab.page.locator(".heading small")).to_contain_text("Ольга")
         tab.type("@Eva\n@Vega\n@Ол\nand not `@José_Ruiz`\n")

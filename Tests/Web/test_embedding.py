@@ -269,10 +269,11 @@ class Embedding(ElementCheck):
 
         requests, listed = set(), "https://pictures.example/a.png"
         self.device.route("https://*/*.png", serve)
-        app = Bot("app", "--may", "users")
+        app = Bot("app", "--may", "users,members")
         for avatar in ("https://pictures.example.test/a.png", listed):
             user = app.call("POST", "/v1/users", external=f"{self.chat} {avatar}", avatar=avatar)
             self.mara.call("PUT", f"/v1/chats/{self.chat}/members/{user['user']}", role="member")
+            app.accept_for(user["user"], self.chat)
         self.set_attribute("hide")
         self.set_attribute("pictures", "https://pictures.example")
         tab.button("About this chat").click()

@@ -1,6 +1,7 @@
 """Users who act through the HTTP API, past the proxies."""
 
 import collections
+import copy
 import functools
 import http.client
 import json
@@ -27,6 +28,8 @@ def in_parallel(work, values):
 
 
 class User(Account):
+    on_behalf_of = None
+
     def __init__(self, display_name, name=None, cluster=None):
         self.cluster = cluster or shared_cluster()
         name = unused_name(name or display_name.split()[0].lower())
@@ -48,8 +51,11 @@ class User(Account):
 
     def _request(self, method, path, body, key):
         address = next(node.address for node in self.cluster.nodes if node.process)
+        headers = {"Idempotency-Key": key}
+        if self.on_behalf_of:
+            headers["On-Behalf-Of"] = self.on_behalf_of
         with closing(http.client.HTTPConnection(*address, TIMEOUT_SECONDS)) as connection:
-            response = self.exchange(connection, method, path, body, {"Idempotency-Key": key})
+            response = self.exchange(connection, method, path, body, headers)
             return json.loads(response.read() or "{}")
 
     def request_direct(self, other):
@@ -108,6 +114,12 @@ class Bot(User):
         created = self.cluster.control("key", "create", unused_name(name), *options)
         self.token = created.stdout.strip()
         self.id = self.call("GET", "/v1/users/me")["user"]
+
+    def accept_for(self, user, chat):
+        """Accepts a request to the account with this id. The key needs the right `members`."""
+        delegate = copy.copy(self)
+        delegate.on_behalf_of = user
+        delegate.accept(chat)
 
 
 @functools.cache

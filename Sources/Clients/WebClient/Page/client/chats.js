@@ -290,9 +290,7 @@ export class Chats {
     const isKnownChange = isChange(frame) || frame.kind === "pin";
     if (isKnownChange && !isUnreadableEdit(frame)) events.emit("change", frame);
     if (frame.kind !== "message") return;
-    const { kind, users } = this.get(frame.chat) ?? {};
-    // With the first message, the first entry of a direct chat names the other user.
-    if (kind === "direct") this.#people.locate(users, { chat: frame.chat, at: 1 });
+    const { kind } = this.get(frame.chat) ?? {};
     if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq, kind);
     events.emit("message", frame);
   }

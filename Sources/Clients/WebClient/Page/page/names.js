@@ -20,7 +20,7 @@ export function isolated(name = "") {
 export function fullName(client, user) {
   const { deleted, name } = client.people.get(user) ?? {};
   if (deleted) return t("Deleted account");
-  return isolated(client.people.name(user)) || name || "…";
+  return isolated(client.people.name(user)) || name || t("Unknown user");
 }
 
 /** The name of a bot, such as "Harbour Goods", stays whole. */
@@ -41,11 +41,13 @@ function isCalledYou(client, user) {
   return user === client.user && pageLanguage === "en";
 }
 
-/** "Mara, Jon and Tomek", or "Mara, Jon, Tomek and 3 others". */
+/** "Mara, Jon and Tomek", or "Mara, Jon, Tomek and 3 others". Unknown users are others. */
 export function nameList(client, users, total = users.length) {
   const name = (user) => (isCalledYou(client, user) ? "you" : firstName(client, user));
-  const names = users.slice(0, total > 4 ? 3 : 4).map(name);
+  const isNamed = (user) => total === 1 || isCalledYou(client, user) || client.people.get(user);
+  const names = users.slice(0, total > 4 ? 3 : 4).filter(isNamed).map(name);
   const count = total - names.length;
+  if (count > 0 && names.length === 0) return t("{count} person|{count} people", { count });
   if (count > 0) names.push(t("{count} other|{count} others", { count }));
   return enumerated(names);
 }

@@ -5,6 +5,7 @@ import { fullName, handleOf } from "../page/names.js";
 import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { dangerButton } from "./controls.js";
+import { acceptAndAnnounce } from "./profiles.js";
 
 export const blockConsequence = () =>
   t("This person can no longer write to you. Their requests are declined.");
@@ -16,7 +17,7 @@ export const blockConsequence = () =>
  * @param {{chat: string, kind: string, requested_by?: string}} row A request or a declined chat.
  */
 export function requestControls(client, { chat, kind, requested_by: sender }) {
-  const accept = actionButton(t("Accept"), () => client.chats.accept(chat), "primary");
+  const accept = actionButton(t("Accept"), () => acceptAndAnnounce(client, chat), "primary");
   if (!sender) return [element("p", t("You declined this chat.")), element("div.buttons", accept)];
   const account = handleOf(client, sender);
   // Anybody can choose any display name.

@@ -7,7 +7,7 @@ import { t } from "../page/texts.js";
 import { unlessConfined } from "../page/ways.js";
 import { peoplePicker } from "./finder.js";
 import { openDialog } from "./modals.js";
-import { optionGroup, optionRow } from "./option-rows.js";
+import { factRow, optionGroup, optionRow } from "./option-rows.js";
 import { openProfile } from "./profile-card.js";
 
 const MEMBER_ROWS_STEP = 100;
@@ -20,6 +20,7 @@ export class Members {
   #chat;
   #roster;
   #shownCount = MEMBER_ROWS_STEP;
+  #showsUnknown = false;
 
   constructor(client, chat, roster) {
     this.#client = client;
@@ -30,7 +31,8 @@ export class Members {
   draw() {
     const { list, error, isAdmin } = this.#roster;
     const rank = ({ role }) => ROLE_ORDER.indexOf(role);
-    const shown = list.toSorted((one, other) => rank(one) - rank(other)).slice(0, this.#shownCount);
+    const first = list.toSorted((one, other) => rank(one) - rank(other)).slice(0, this.#shownCount);
+    const shown = first.filter(({ user }) => this.#showsUnknown || this.#client.people.get(user));
     const looks = shown.map(({ user }) => userLook(this.#client, user));
     const showMore = () => {
       this.#shownCount += MEMBER_ROWS_STEP;
@@ -38,15 +40,27 @@ export class Members {
     };
     const silences = shown.map((member) => this.#roster.isSilenced(member));
     const addition = () => optionRow("addPerson", t("Add people"), () => this.#openAddition());
-    fillIfChanged(this.node, [shown, list.length, looks, silences, isAdmin, error], () =>
+    const state = [shown, first.length, list.length, looks, silences, isAdmin, error];
+    fillIfChanged(this.node, state, () =>
       optionGroup(
         element("h3", t("Members")),
         error && element("div.row", problem(explain(error))),
         isAdmin && unlessConfined(this.#client, addition()),
         shown.map((member) => this.#row(member)),
-        shown.length < list.length && optionRow("down", t("Show more"), showMore),
+        shown.length < first.length && this.#unknownRow(first.length - shown.length),
+        first.length < list.length && optionRow("down", t("Show more"), showMore),
       ),
     );
+  }
+
+  /** Members without a profile share one row. An admin can unfold it, to remove one of them. */
+  #unknownRow(count) {
+    const label = t("{count} unknown user|{count} unknown users", { count });
+    if (!this.#roster.isAdmin) return factRow("friends", label);
+    return optionRow("down", label, () => {
+      this.#showsUnknown = true;
+      this.draw();
+    });
   }
 
   #row(member) {

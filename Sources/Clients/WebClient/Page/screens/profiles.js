@@ -27,6 +27,16 @@ export function announceProfile(client) {
   }, ANNOUNCEMENT_PAUSE_MILLISECONDS);
 }
 
+/**
+ * Accepts a request, and tells the other members, who may get the user's profile from now on.
+ *
+ * @type {(client: import("../client.js").RookeryClient, chat: string) => Promise<void>}
+ */
+export async function acceptAndAnnounce(client, chat) {
+  await client.chats.accept(chat);
+  client.signal(chat, PROFILE_SIGNAL, {});
+}
+
 /** @param {import("../client.js").RookeryClient} client */
 export function followProfiles(client) {
   /** @type {Set<string>} */
