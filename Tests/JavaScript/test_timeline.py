@@ -27,6 +27,12 @@ class Timeline(unittest.TestCase):
     def test_deliveries_in_groups_go_as_frames_and_are_repeated(self):
         self.run_script("marks.mjs")
 
+    def test_withheld_profiles_stay_and_are_asked_for_at_a_sign_of_life(self):
+        self.run_script("people.mjs")
+
+    def test_stored_pictures_are_bounded(self):
+        self.run_script("stored-pictures.mjs")
+
     def test_a_video_loses_its_place(self):
         self.run_script("videos.mjs")
 

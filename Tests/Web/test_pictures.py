@@ -41,6 +41,14 @@ STORE_AS_RELEASE_0_4 = """async ({ url, name, password, chat, attachment, file }
     await new Promise((onsuccess, onerror) => Object.assign(request, { onsuccess, onerror }));
     request.result.close();
 }"""
+FORGET_PICTURES = """async () => {
+    const request = indexedDB.open((await indexedDB.databases())[0].name);
+    await new Promise((onsuccess, onerror) => Object.assign(request, { onsuccess, onerror }));
+    const transaction = request.result.transaction("values", "readwrite");
+    transaction.objectStore("values").delete(IDBKeyRange.bound("picture/", "picture/~"));
+    await new Promise((oncomplete, onabort) => Object.assign(transaction, { oncomplete, onabort }));
+    request.result.close();
+}"""
 SMALL = (400, 300)
 TIDES = {"name": "tides.bin", "mimeType": "x/y", "buffer": random.Random(1).randbytes(600_000)}
 
@@ -210,6 +218,23 @@ class Pictures(FileCheck):
         expect(tab.button("Show it")).to_be_visible()
         expect(tab.page.locator("img")).to_have_count(0)
 
+    def test_a_picture_is_there_offline_and_leaves_the_device_with_the_log_in(self):
+        send_file(self.mara, self.chat, photo(SMALL))
+        tab = self.log_in(self.anna)
+        with tab.page.expect_response(re.compile("/v1/attachments/")) as answer:
+            tab.open(self.chat)
+        self.assertEqual(answer.value.headers["cache-control"], "no-store")
+        pictures = "Object.keys(store).filter((key) => key.startsWith('picture/')).length"
+        wait_for(lambda: tab.stored(f"[{pictures}, 'entries/{self.chat}' in store]"), [1, True])
+        tab.wait_until_installed()
+        self.set_offline(tab, True)
+        tab.reload()
+        expect(tab.messages.locator("img")).to_have_js_property("naturalWidth", 400)
+        self.set_offline(tab, False)
+        tab.button("Settings").click()
+        tab.button("Log out").click()
+        wait_for(lambda: tab.stored("Object.keys(store)"), [])
+
     def test_files_move_to_another_node_and_pictures_load_again(self):
         tab = self.log_in(self.anna, self.chat)
         self.cluster.nodes[0].kill()
@@ -220,7 +245,7 @@ class Pictures(FileCheck):
         tab.go("")
         expect(tab.messages).to_have_count(0)
         self.set_offline(tab, True)
-        tab.devtools("Network.clearBrowserCache")
+        tab.page.evaluate(FORGET_PICTURES)
         with tab.page.expect_event("requestfailed", lambda request: "attachments" in request.url):
             tab.open(self.chat)
         self.set_offline(tab, False)

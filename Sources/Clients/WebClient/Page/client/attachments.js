@@ -4,6 +4,7 @@ import { RookeryError } from "./errors.js";
 import { checkPlainText } from "./http.js";
 import { measurePicture } from "./formats.js";
 import { prepareFile, refuseUnreadable } from "./pictures.js";
+import { StoredPictures } from "./stored-pictures.js";
 import { pause } from "./timing.js";
 
 const TRANSFER_MILLISECONDS = 180_000;
@@ -14,10 +15,12 @@ const FAILURES_MAXIMUM = 8;
 export class Attachments {
   #context;
   #account;
+  #pictures;
 
   constructor(context, account) {
     this.#context = context;
     this.#account = account;
+    this.#pictures = new StoredPictures(context);
   }
 
   /** Whether the id is one of the cluster's. Others belong to the app. */
@@ -83,10 +86,13 @@ export class Attachments {
    *
    * @param {string} id
    * @param {{signal?: AbortSignal, bytesMaximum?: number, offset?: number, expires?: number}}
-   *     [options] With the `expires` of its message, the file stays out of the browser's cache.
+   *     [options] With the `expires` of its message, a picture is not stored on the device.
    */
   async download(id, { signal, bytesMaximum, offset = 0, expires } = {}) {
     if (!this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
+    const stored = await this.#pictures.get(id, offset);
+    throwIfAborted(signal);
+    if (stored && !(stored.size > bytesMaximum)) return stored;
     const parts = [];
     let [size, type, start] = [0, "", offset];
     await this.#repeat(signal, () => size, async () => {
@@ -108,7 +114,9 @@ export class Attachments {
       }
       for (let part; (part = (await reader.read()).value); size += part.length) parts.push(part);
     });
-    return new Blob(parts).slice(offset - start, size, type ?? "");
+    const blob = new Blob(parts).slice(offset - start, size, type ?? "");
+    if (!expires) this.#pictures.add(id, offset, blob);
+    return blob;
   }
 
   /** Resolves to a page of the user's uploads: `{attachments, bytes, cursor, done}`. */
