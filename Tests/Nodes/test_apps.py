@@ -158,6 +158,14 @@ class Apps(unittest.TestCase):
         self.assertEqual(self.control("key", "list", "--json"), {"keys": []})
         self.assertNotIn(key, self.cluster.log())
 
+    def test_an_assertion_without_iat_does_not_outlast_a_revocation(self):
+        user = self.log_in(sub="revoked")["user"]
+        self.control("user", "revoke", f"~{user}", "--json")
+        for claims in [{}, {"iat": int(time.time() * 1000)}]:
+            refusal = self.log_in(401, sub="revoked", **claims)
+            self.assertIn("sign the claim iat", refusal["message"])
+        self.assertEqual(self.log_in(sub="revoked", iat=int(time.time()) + 1)["user"], user)
+
     def test_what_does_not_fit_is_refused_with_its_field(self):
         self.call(403, "POST /v1/users", {"name": "anna", "password": "correct horse"})
         for status, claims in [

@@ -123,6 +123,17 @@ class LogIns(unittest.TestCase):
         for options in [["--link"], []]:
             self.assertIn("logs in at its issuer", self.link(f"~{user}", *options).stderr)
 
+    def test_an_issuer_without_claims_opens_only_existing_accounts(self) -> None:
+        self.cluster.settings["accounts"]["openRegistration"] = False
+        self.remote["claims"] = {}
+        self.cluster.save()
+        self.cluster.start()
+        self.assertEqual(self.log_in(iss="own").get("code"), "not_allowed")
+        self.cluster.await_line("a user of the issuer own gets no account")
+        self.assertIn("user", self.log_in(groups=[]))
+        made = self.log_in("HS256", self.secret("app-app"), "app", exp=time.time() + 60)
+        self.assertEqual(self.log_in(iss="own")["user"], made["user"])
+
     def test_refusals_give_their_reason(self) -> None:
         self.cluster.start()
         unsigned = jwt.encode({"iss": "remote"}, None, "none")

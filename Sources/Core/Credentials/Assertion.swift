@@ -31,8 +31,12 @@ public struct Assertion: Hashable, Sendable {
     public let name: String?
     /// An `https` address, or empty to remove the picture.
     public let avatar: String?
-    /// Nil without the claim `iat`.
-    public let issued: WallTime?
+    /// The claim `iat`. Without it, the earliest time at which the token can have been valid, so
+    /// that the token does not outlast a revocation.
+    public let issued: WallTime
+    /// Whether `issued` is from the claim `iat`. A time after `exp`, such as one in milliseconds,
+    /// does not count.
+    public let hasIssueTime: Bool
     /// When the user last proved to the signer who they are. Nil without the claim `auth_time`.
     public let authenticated: WallTime?
     public let expires: WallTime
@@ -48,9 +52,13 @@ public struct Assertion: Hashable, Sendable {
             !subject.isEmpty
         else { throw .invalid("sub is missing") }
         self.subject = Bytes(subject)
-        issued = claims["iat"]?.double.map(Self.time)
+        let end: Double = claims["exp"]?.double ?? 0
+        let claimed: Double = claims["iat"]?.double ?? .infinity
+        let earliest: Double = end - signer.lifetimeMaximum.seconds - Self.skewSeconds
+        hasIssueTime = claimed <= end
+        issued = Self.time(seconds: claimed <= end ? claimed : earliest)
         authenticated = claims["auth_time"]?.double.map(Self.time)
-        expires = Self.time(seconds: claims["exp"]?.double ?? 0)
+        expires = Self.time(seconds: end)
         guard signer == .app else {
             (name, avatar) = (
                 Self.name(in: claims, preferring: nameClaim), Self.picture(in: claims)

@@ -55,6 +55,9 @@ public struct IssuerSettings: Hashable, Sendable {
     public let audiences: [String]
     public let keys: Keys
     public var demands: [Demand] = []
+    /// Whether its users get accounts although the registration is closed. That needs the key
+    /// `claims`, even an empty one, because anybody can sign up at a provider such as Google.
+    public var createsAccounts = false
     /// Whether the claim `sub` is the user's external id: the app's own id for the user, which
     /// server keys and imports use too.
     public var sharesUsers = false

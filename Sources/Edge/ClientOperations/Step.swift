@@ -59,6 +59,8 @@ public enum Step: Sendable {
     indirect case renewSession(RefreshToken, OpenedLogIn, asCookie: Bool)
     /// Answer that the name or the password is wrong, and remember the guess.
     case rejectLogIn(name: String)
+    /// Answer that a user of this identity provider gets no account, and log the reason.
+    case rejectNewUser(issuer: String)
     /// Answer with the user's home node.
     case showHomeNode(UserID)
     /// Answer with the ways to log in.

@@ -7,6 +7,8 @@ public enum GatewayObservation: Hashable, Sendable {
     /// - Parameter account: nil for a name that no account can have. Such a name is not logged,
     ///   because people type their passwords into that field.
     case logInRejected(account: String?, from: String)
+    /// A user of an identity provider without `claims` has no account, and gets none.
+    case newUserRejected(issuer: String)
     /// The web client cannot reconnect to the given node, because that node's URL has an IPv6
     /// address.
     case nodeNeedsName(NodeID, url: String)
@@ -32,6 +34,13 @@ extension GatewayObservation: Loggable {
                 "gateway.rejected_login",
                 "rejected log-in from \(host): wrong name or password for \"\(account ?? "?")\"",
                 .address(host), .account(account ?? "?"))
+        case .newUserRejected(let issuer):
+            .warn(
+                "gateway.rejected_new_user",
+                "a user of the issuer \(issuer) gets no account, since the registration is closed"
+                    + " and the issuer has no \"claims\": add claims that say who may have one,"
+                    + " or claims: {} for all its users, or set accounts.openRegistration to true"
+            ).oncePerMinute
         case .resetCodeUndelivered(let user, let reason):
             .warn(
                 "gateway.failed_reset_code", "cannot deliver a reset code for \(user): \(reason)",

@@ -47,7 +47,8 @@ enum IssuerListReader {
         guard let name, let identifier, let audiences, let keys else { return nil }
         var issuer = IssuerSettings(
             name: name, identifier: identifier, audiences: audiences, keys: keys)
-        (issuer.demands, issuer.web, issuer.sharesUsers) = (demands, web, sharesUsers)
+        (issuer.demands, issuer.createsAccounts) = (demands ?? [], demands != nil)
+        (issuer.web, issuer.sharesUsers) = (web, sharesUsers)
         issuer.subjectClaim = subjectClaim == "sub" ? nil : subjectClaim
         (issuer.nameClaim, issuer.allowsAccessTokens) = (nameClaim, allowsAccessTokens)
         return issuer
@@ -78,9 +79,10 @@ enum IssuerListReader {
         return address("keys", &reader).map { .url($0) }
     }
 
-    /// Reads `claims`: the claims that a token must have, each with its accepted values.
-    private static func demands(_ reader: inout ObjectReader) -> [IssuerSettings.Demand] {
-        guard let member = reader.member("claims") else { return [] }
+    /// Reads `claims`: the claims that a token must have, each with its accepted values. Nil
+    /// without that key.
+    private static func demands(_ reader: inout ObjectReader) -> [IssuerSettings.Demand]? {
+        guard let member = reader.member("claims") else { return nil }
         if case .object(let claims) = member.value.content {
             let demands = claims.compactMap { claim in
                 values(of: claim.value).map { IssuerSettings.Demand(claim: claim.key, values: $0) }

@@ -24,6 +24,11 @@ extension ErrorReport {
     public static let wrongMailedCode = ErrorReport(
         .wrongCredentials, in: "code", "is wrong, used or expired: ask for a new one")
 
+    static let assertionWithoutIssueTime = ErrorReport(
+        .wrongCredentials, in: "assertion",
+        "may be from before the account's log-ins were ended: sign the claim iat, the time of"
+            + " issue in seconds since 1970")
+
     init(_ code: ErrorCode, in field: String, _ reason: String) {
         self = .invalidField(field, reason)
         self.code = code

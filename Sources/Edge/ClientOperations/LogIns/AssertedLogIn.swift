@@ -11,6 +11,9 @@ import MembershipWire
 /// that id is derived from the claim `sub`. If the operator later sets the issuer's `subjectClaim`,
 /// the same user gets another id. So if no account has the new id, the operation looks for the
 /// earlier one, and links the new id to that account.
+///
+/// The command that logs in creates a missing account. So if the user may not get one, the
+/// operation first makes sure that the account exists.
 struct AssertedLogIn: RunningOperation {
     /// What the log-in needs from its request. It makes the operation once the assertion is
     /// verified.
@@ -18,10 +21,12 @@ struct AssertedLogIn: RunningOperation {
         fileprivate let body: AssertionRequest
         fileprivate var terms: LogInTerms
         fileprivate let time: WallTime
+        fileprivate let isRegistrationOpen: Bool
 
         init(_ request: OperationRequest) throws(ErrorReport) {
             body = try request.body(AssertionRequest.self)
             (terms, time) = (request.logInTerms, request.time)
+            isRegistrationOpen = request.isRegistrationOpen
         }
 
         func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
@@ -30,9 +35,9 @@ struct AssertedLogIn: RunningOperation {
     }
 
     /// `findingPresent` looks for an account with the new external id, and `findingEarlier` for one
-    /// with the earlier id. The associated values are the earlier id.
+    /// with the earlier id. The associated values are the earlier id, if there is one.
     private enum Stage: Sendable {
-        case findingPresent(earlier: Bytes)
+        case findingPresent(earlier: Bytes?)
         case findingEarlier(Bytes)
         case linking(earlier: Bytes)
         case loggingIn
@@ -41,6 +46,8 @@ struct AssertedLogIn: RunningOperation {
     private var use: Use
     private var asserted: AssertedUser
     private var stage: Stage
+    private let mayRegister: Bool
+    private let hasIssueTime: Bool
 
     private init(_ assertion: VerifiedAssertion, _ use: Use) {
         let claims = assertion.claims
@@ -48,11 +55,16 @@ struct AssertedLogIn: RunningOperation {
         user.profile.displayName = claims.name
         user.avatar = claims.avatar.map { Bytes($0) }
         asserted = AssertedUser(user, until: claims.expires)
-        (asserted.issuer, asserted.issued) = (assertion.issuer, assertion.issued)
+        asserted.issuer = assertion.issuer
+        asserted.issued = assertion.issued
         asserted.fingerprint = assertion.fingerprint ?? Bytes()
         self.use = use
         self.use.terms.authenticated = claims.authenticated
-        stage = assertion.earlierSubject.map(Stage.findingPresent) ?? .loggingIn
+        let mayRegister = assertion.createsAccounts || use.isRegistrationOpen
+        let earlier: Bytes? = assertion.earlierSubject
+        stage = mayRegister && earlier == nil ? .loggingIn : .findingPresent(earlier: earlier)
+        self.mayRegister = mayRegister
+        hasIssueTime = claims.hasIssueTime
     }
 
     mutating func start() -> Step {
@@ -63,6 +75,7 @@ struct AssertedLogIn: RunningOperation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch (stage, answer) {
         case (.findingPresent(let earlier), .found(.refused)):
+            guard let earlier else { return register() }
             stage = .findingEarlier(earlier)
             return .ask(.lookUp(.app(.user(external: earlier))))
         case (.findingEarlier(let earlier), .found(.account(let account))):
@@ -73,11 +86,22 @@ struct AssertedLogIn: RunningOperation {
         // The account has no room for another id, so go on using the earlier one.
         case (.linking(let earlier), .membership(.refused(.limitReached))):
             return logIn(as: earlier)
-        case (.findingPresent, .found), (.findingEarlier, .found), (.linking, .membership):
+        case (.findingPresent, .found(.account)), (.linking, .membership(.recorded)),
+            (.linking, .membership(.refused(.nameTaken))):
             return logIn()
+        case (.findingPresent, .found), (.findingEarlier, .found), (.linking, .membership):
+            return register()
         case (.loggingIn, .membership(.opened(let opened))): return end(opened)
+        case (.loggingIn, .membership(.refused(.access(.assertionTooOld)))):
+            return hasIssueTime ? nil : .end(.refused(.assertionWithoutIssueTime))
         default: return nil
         }
+    }
+
+    /// Logs in a user who has no account yet.
+    private mutating func register() -> Step {
+        guard mayRegister else { return .rejectNewUser(issuer: asserted.issuer) }
+        return logIn()
     }
 
     private mutating func logIn(as external: Bytes? = nil) -> Step {

@@ -29,6 +29,7 @@ struct IssuerClaims: Sendable {
         var verified = try VerifiedAssertion(
             assertion, idFrom: issuer.sharesUsers ? .signer : .hash)
         (verified.issuer, verified.fingerprint) = (issuer.name, SHA256.hash(token.signed))
+        verified.createsAccounts = issuer.createsAccounts
         // The setting `subjectClaim` names users by another claim than `sub`. An account from
         // before that setting has the id derived from `sub`, which is `earlierSubject`.
         //

@@ -25,6 +25,8 @@ struct VerifiedAssertion: Sendable {
     var fingerprint: Bytes?
     /// When the node fetched the token from the provider. Nil if a client has sent it.
     var fetched: WallTime?
+    /// Whether the signer's users get accounts although the registration is closed.
+    var createsAccounts = true
 
     /// Refuses a `subject` that its signer has chosen in the form of the ids that the node derives
     /// for issuers. Otherwise an app or another issuer could log in to the account of an issuer's
@@ -38,7 +40,7 @@ struct VerifiedAssertion: Sendable {
 
     /// When the token counts as issued. Microsoft Entra ID sets `iat` five minutes back, so a token
     /// that the node has fetched counts from the time of that fetch.
-    var issued: WallTime? { claims.issued.map { max($0, fetched ?? $0) } }
+    var issued: WallTime { max(claims.issued, fetched ?? claims.issued) }
 }
 
 /// What a call does with an assertion once it is verified.

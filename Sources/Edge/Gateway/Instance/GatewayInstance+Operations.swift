@@ -108,6 +108,12 @@ extension GatewayInstance {
             return logIns.renewSession(
                 token, logIn, asCookie: asCookie, settings, at: now.wall, random: &random)
         case .rejectLogIn(let name): return rejectLogIn(to: name, for: context)
+        case .rejectNewUser(let issuer):
+            directives.append(.observe(.newUserRejected(issuer: issuer)))
+            let message =
+                "registration is closed: you have no account here, and the operator has not said"
+                + " which users of the issuer \(issuer) get one"
+            return .refused(ErrorReport(.notAllowed, message))
         case .showFriends(let list, let hidden):
             let shown = presence.addingStates(to: list, except: hidden, connected)
             return .body(status: 200, shown.encoded())

@@ -56,6 +56,18 @@ struct AssertionTests {
     }
 
     @Test(
+        "without a credible iat, an assertion is as old as it can be",
+        arguments: ["", #","iat":null"#, #","iat":"990""#, #","iat":990000"#, #","iat":990"#])
+    func issueTime(member: String) throws {
+        let claims = #"{"sub":"4711","exp":4000\#(member)}"#
+        let assertion = try Self.read(Self.sign(Self.header, claims))
+        let isCredible = member == #","iat":990"#
+        let expected = WallTime(milliseconds: isCredible ? 990_000 : 340_000)
+        #expect(assertion.hasIssueTime == isCredible)
+        #expect(assertion.issued == expected)
+    }
+
+    @Test(
         "other algorithms are refused, with and without a signature",
         arguments: [#""none""#, #""None""#, #""hs256""#, #""HS512""#, #""RS256""#, "null", "256"])
     func algorithms(name: String) {

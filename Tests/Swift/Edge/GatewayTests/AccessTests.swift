@@ -208,10 +208,10 @@ struct AccessTests {
         #expect(answers == ["401 otp", "201", "201", "401 otp"])
     }
 
-    private func assertion(number: Int = 0) -> String {
+    private func assertion(number: Int = 0, issued: JSONValue = .null) -> String {
         let claims: JSONValue = [
             "iss": "id", "aud": "chat", "sub": "7", "exp": .integer(Rig.wallStart / 1_000 + 300),
-            "jti": .text("\(number)"), "oid": "8",
+            "jti": .text("\(number)"), "oid": "8", "iat": issued,
         ]
         let parts: [JSONValue] = [["alg": "ES384"], claims]
         return #"{"assertion":"\#(parts.map { Base64URL.encode($0.encoded()) + "." }.joined())"}"#
@@ -248,6 +248,78 @@ struct AccessTests {
         #expect(second.status == 201 && second.body["user"]?.string == first.body["user"]?.string)
         let listed = try app.call(.get, Self.me + "/identities", as: second).body
         #expect(try IdentitiesAnswer(decoding: listed.encoded()).identities.count == 2)
+    }
+
+    private func closeRegistration(of app: inout AccountRig) {
+        var settings = GatewaySettings()
+        settings.isRegistrationOpen = false
+        app.rig.gateway.change(settings)
+    }
+
+    @Test(
+        "while the registration is closed, only an issuer with claims creates an account",
+        arguments: [false, true])
+    func newUsers(hasSubjectClaim: Bool) throws {
+        var app = try AccountRig()
+        closeRegistration(of: &app)
+        app.rig.gateway.issuers[0].subjectClaim = hasSubjectClaim ? "oid" : nil
+        #expect(try app.call(.post, "/v1/sessions", assertion()).status == 403)
+        #expect(app.rig.observations == [.newUserRejected(issuer: "work")])
+        app.rig.gateway.issuers[0].createsAccounts = true
+        #expect(try app.call(.post, "/v1/sessions", assertion()).status == 201)
+        app.rig.gateway.issuers[0].createsAccounts = false
+        #expect(try app.call(.post, "/v1/sessions", assertion(number: 1)).status == 201)
+    }
+
+    @Test("an issuer without claims opens a linked account, also under a new subjectClaim")
+    func knownUsers() throws {
+        var app = try AccountRig()
+        closeRegistration(of: &app)
+        let ada = try app.logIn()
+        #expect(try app.call(.post, Self.me + "/identities", assertion(), as: ada).status == 201)
+        for number in 1...3 {
+            if number == 2 { app.rig.gateway.issuers[0].subjectClaim = "oid" }
+            let opened = try app.call(.post, "/v1/sessions", assertion(number: number))
+            #expect(opened.status == 201)
+            #expect(opened.body["user"]?.string == ada.body["user"]?.string)
+        }
+    }
+
+    @Test("an issuer's token without iat does not outlast the end of the account's log-ins")
+    func undatedTokens() throws {
+        var app = try AccountRig()
+        let ada = try app.logIn()
+        #expect(try app.call(.post, Self.me + "/identities", assertion(), as: ada).status == 201)
+        let body = #"{"old":"long enough","new":"even longer now"}"#
+        #expect(try app.call(.put, Self.me + "/password", body, as: ada).status == 204)
+        let refused = try app.call(.post, "/v1/sessions", assertion(number: 1))
+        #expect(refused.summary == "401 assertion")
+        #expect(refused.body["message"]?.string?.contains("sign the claim iat") == true)
+        let now = JSONValue.integer(app.rig.now.wall.milliseconds / 1_000)
+        #expect(try app.call(.post, "/v1/sessions", assertion(issued: now)).status == 201)
+    }
+
+    @Test("an app's assertion without iat does not outlast the end of the account's log-ins")
+    func undatedAssertions() throws {
+        var app = try AccountRig()
+        var keys = SortedMap<String, Bytes>()
+        keys["site"] = "secret"
+        app.rig.gateway.assertions = AssertionVerifier(keys: keys)
+        let now: Int64 = app.rig.now.wall.milliseconds / 1_000
+        func body(issued: JSONValue) -> String {
+            let claims: JSONValue = ["sub": "4711", "exp": .integer(now + 300), "iat": issued]
+            let parts: [JSONValue] = [["alg": "HS256"], claims]
+            let signed = parts.map { Base64URL.encode($0.encoded()) }.joined(separator: ".")
+            let signature = Base64URL.encode(HMAC(key: "secret").code(for: Bytes(signed)))
+            return #"{"assertion":"\#(signed).\#(signature)"}"#
+        }
+        let first = try app.call(.post, "/v1/sessions", body(issued: .null))
+        #expect(first.status == 201)
+        #expect(try app.call(.delete, "/v1/sessions/others", as: first).status < 300)
+        let refused = try app.call(.post, "/v1/sessions", body(issued: .null))
+        #expect(refused.summary == "401 assertion")
+        #expect(refused.body["message"]?.string?.contains("sign the claim iat") == true)
+        #expect(try app.call(.post, "/v1/sessions", body(issued: .integer(now))).status == 201)
     }
 
     @Test("a common password is refused, and so is the user's address")

@@ -39,6 +39,11 @@ final class IssuerConfigurationTests {
         #expect(try read(#"subjectClaim: "sub""#).settings.node.issuers[0].subjectClaim == nil)
     }
 
+    @Test(arguments: ["", "claims: {}", #"claims: { hd: "example.org" }"#])
+    func `only an issuer with claims creates accounts`(keys: String) throws {
+        #expect(try read(keys).settings.node.issuers[0].createsAccounts == !keys.isEmpty)
+    }
+
     @Test(arguments: [#"subjectClaim: """#, "nameClaim: 7", #"accessTokens: "yes""#])
     func `a wrong value is refused with its key`(key: String) {
         let failure = #expect(throws: ConfigurationFailure.self) { try read(key) }

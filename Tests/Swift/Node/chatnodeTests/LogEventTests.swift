@@ -86,6 +86,7 @@ struct LogEventTests {
         .coordination(.wrongPassword(CoordinationSessionID(1))), .coordination(.readOnlyBegan),
         .coordination(.readOnlyEnded),
         .gateway(.logInRejected(account: "anna", from: "203.0.113.7")),
+        .gateway(.newUserRejected(issuer: "work")),
         .gateway(.resetCodeUndelivered(UserID(1), reason: "x")),
         .gateway(.noticeUndelivered(UserID(1), kind: "account login", reason: "x")),
         .gateway(.checkFailed(reason: "x")), .gateway(.changeImpossible(reason: "x")),
@@ -234,7 +235,7 @@ struct LogEventTests {
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
                 "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
-                "gateway.impossible_change",
+                "gateway.impossible_change", "gateway.rejected_new_user",
                 "history.dropped_index", "history.failed_cold_read", "history.failed_read",
                 "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
@@ -353,6 +354,7 @@ struct LogEventTests {
         gateway.impossible_change warn reason
         gateway.node_needs_name warn
         gateway.rejected_login warn address account
+        gateway.rejected_new_user warn
         history.cooled_parts info group count
         history.detected_damage error file reason
         history.dropped_index warn file reason
