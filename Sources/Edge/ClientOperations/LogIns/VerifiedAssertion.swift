@@ -40,7 +40,13 @@ struct VerifiedAssertion: Sendable {
 
     /// When the token counts as issued. Microsoft Entra ID sets `iat` five minutes back, so a token
     /// that the node has fetched counts from the time of that fetch.
-    var issued: WallTime { max(claims.issued, fetched ?? claims.issued) }
+    ///
+    /// Nil for an issuer's token without `iat`. It opens only one log-in, and its earliest time of
+    /// issue would lock the user out for a day after each new password.
+    var issued: WallTime? {
+        guard claims.hasIssueTime || fingerprint == nil else { return nil }
+        return max(claims.issued, fetched ?? claims.issued)
+    }
 }
 
 /// What a call does with an assertion once it is verified.

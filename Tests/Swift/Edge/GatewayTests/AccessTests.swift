@@ -285,18 +285,16 @@ struct AccessTests {
         }
     }
 
-    @Test("an issuer's token without iat does not outlast the end of the account's log-ins")
+    @Test("after a new password, an issuer's older token is refused, and one without iat is not")
     func undatedTokens() throws {
         var app = try AccountRig()
         let ada = try app.logIn()
         #expect(try app.call(.post, Self.me + "/identities", assertion(), as: ada).status == 201)
         let body = #"{"old":"long enough","new":"even longer now"}"#
         #expect(try app.call(.put, Self.me + "/password", body, as: ada).status == 204)
-        let refused = try app.call(.post, "/v1/sessions", assertion(number: 1))
-        #expect(refused.summary == "401 assertion")
-        #expect(refused.body["message"]?.string?.contains("sign the claim iat") == true)
-        let now = JSONValue.integer(app.rig.now.wall.milliseconds / 1_000)
-        #expect(try app.call(.post, "/v1/sessions", assertion(issued: now)).status == 201)
+        let older = assertion(issued: .integer(Rig.wallStart / 1_000 - 10))
+        #expect(try app.call(.post, "/v1/sessions", older).summary == "401 assertion")
+        #expect(try app.call(.post, "/v1/sessions", assertion(number: 1)).status == 201)
     }
 
     @Test("an app's assertion without iat does not outlast the end of the account's log-ins")
