@@ -184,8 +184,8 @@ extension NodeInstance {
         posted.isFiltered = !posted.recipients.isEmpty
         let unsure = replicas.removeBlockers(
             of: sender, in: chat, from: &posted.recipients, tables.accounts)
-        // A recipient who is connected is not reported as offline, and so needs no check.
-        guard unsure.isEmpty || gateway.read({ unsure.allSatisfy($0.connected.isConnected) }) else {
+        // Check connected recipients too, or the delay would tell when they are online.
+        guard unsure.isEmpty else {
             return blockChecks.hold(
                 posted, from: (sender, chat), for: request, unchecked: unsure, tables.accounts,
                 at: moment.monotonic)

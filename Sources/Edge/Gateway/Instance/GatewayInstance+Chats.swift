@@ -77,8 +77,7 @@ extension GatewayInstance {
     /// gateway.
     private mutating func offline(in posted: Posted) -> [UserID]? {
         let recipients = posted.recipients
-        // A node need not check a recipient who is connected. So a hidden recipient must give the
-        // same answer as a connected one, or the difference would tell when they are online.
+        // A hidden recipient gives the same answer as a connected one.
         guard !recipients.isEmpty else { return posted.isFiltered ? [] : nil }
         for user in recipients where connected.isConnected(user) {
             return recipients.count == 1 ? [] : recipients.filter { !connected.isConnected($0) }

@@ -1,5 +1,7 @@
 import Base
 import ChatWire
+import Peering
+import Placement
 import Settings
 import Testing
 
@@ -52,6 +54,18 @@ struct RequestPresenceTests {
         cluster.pass(.seconds(1))
         #expect(try send(to: accepted, at: node).offline == [])
         #expect(try send(to: chat, at: node).offline == [])
+    }
+
+    @Test(arguments: [false, true])
+    mutating func `a node without her account asks before it answers`(isConnected: Bool) throws {
+        let chat = try cluster.createDirect(ben, anna, at: 0)
+        if isConnected { _ = try Phone(anna, at: 1, in: &cluster) }
+        _ = try send(to: chat, at: 3)
+        cluster.pass(.seconds(1))
+        cluster.watched = [.request]
+        #expect(try send(to: chat, at: 3).offline == [])
+        let asked: [ReplicaGroupID] = cluster.seen.map(\.group)
+        #expect(asked.contains(GroupNumbers.membership))
     }
 
     @Test(arguments: [true, false])
