@@ -4,7 +4,7 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
     case invalid(String)
     /// The cluster has refused the call. Programs should decide by the report's `code`.
     case refused(ErrorReport)
-    /// No node answered, so the outcome is unknown.
+    /// No node answered, so the outcome is unknown. A node that refuses plain text counts as such.
     case unreachable(String)
     /// The log-in has ended, for example because another device removed this one.
     case loggedOut

@@ -14,6 +14,8 @@ actor NodeList {
     /// The addresses that nodes have told this client, the newest last.
     private var learned: [ServerAddress] = []
     private var lastAnswered: ServerAddress?
+    /// The nodes on other machines that have taken plain text from this one.
+    private var trusting: Set<ServerAddress> = []
 
     init(_ options: ClientOptions) throws(ChatClientFailure) {
         let given = try options.urls.map { url throws(ChatClientFailure) in
@@ -53,15 +55,19 @@ actor NodeList {
             var delay = Duration.zero
             let failure: ChatClientFailure
             do {
+                try await checkPlainText(at: nodes[index])
                 let answer = try await exchange(call, with: nodes[index])
                 lastAnswered = nodes[index]
                 return answer
             } catch let report as ErrorReport {
                 failure = .refused(report)
+                // The node may have stopped trusting this machine.
+                if [.notAllowed, .notReady].contains(report.code) { trusting.remove(nodes[index]) }
                 guard report.code.retry != .no else { throw failure }
                 unanswered = []
                 delay = .requested(milliseconds: report.afterMilliseconds) + backoff.fail(&random)
             } catch {
+                trusting.remove(nodes[index])
                 unanswered.append("\(nodes[index]): \(error)")
                 failure =
                     Task.isCancelled ? .cancelled : .unreachable(unanswered.joined(separator: "; "))
@@ -73,6 +79,28 @@ actor NodeList {
             await pause(for: delay)
         }
         throw .cancelled
+    }
+
+    /// Like `checkPlainText`, but forgets all earlier answers. A device that needs a new WebSocket
+    /// may have moved to another network.
+    func checkPlainTextAnew(at node: ServerAddress) async throws {
+        trusting = []
+        try await checkPlainText(at: node)
+    }
+
+    /// When a node refuses plain text, the network has seen the request already. So this provokes
+    /// the refusal with a request that has no password or token.
+    ///
+    /// - Throws: as `exchange` does, but a lasting refusal counts as no answer. Another node may
+    ///   trust this machine, and `not_allowed` would end the log-in.
+    private func checkPlainText(at node: ServerAddress) async throws {
+        guard node.isExposed, !trusting.contains(node) else { return }
+        do {
+            _ = try await exchange(HTTPCall(APIRoute("GET", "/v1/logins")), with: node)
+        } catch let report as ErrorReport where report.code.retry == .no {
+            throw NoAnswer(description: report.message)
+        }
+        trusting.insert(node)
     }
 
     private struct NoAnswer: Error, CustomStringConvertible {

@@ -79,7 +79,10 @@ extension RookeryClient {
             connections[id] = connection
             for try await event in connection.events.stream {
                 switch event {
-                case .connected: step { $0.handle(.connected(id), at: $1, into: &$2) }
+                case .connected:
+                    // The instance sends nothing before it learns of the connection.
+                    if address.isExposed { try await nodes.checkPlainTextAnew(at: address) }
+                    step { $0.handle(.connected(id), at: $1, into: &$2) }
                 case .received(let bytes):
                     step { $0.handle(.received(id, bytes), at: $1, into: &$2) }
                 }

@@ -61,6 +61,9 @@ public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
         return usesTLS || !isLoopback || other.isLoopback ? other : nil
     }
 
+    /// Whether requests to this address cross a network in plain text.
+    public var isExposed: Bool { !usesTLS && !isLoopback }
+
     private var isLoopback: Bool {
         ["localhost", "::1"].contains(host)
             || host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." }
