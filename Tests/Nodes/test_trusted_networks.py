@@ -2,10 +2,13 @@
 
 import contextlib
 import http.client
+import http.server
 import json
 import shutil
 import signal
 import socket
+import subprocess
+import threading
 import unittest
 from collections.abc import Iterator
 
@@ -19,7 +22,7 @@ from harness.namespaces import (
     inside,
     obstacle,
 )
-from harness.nodes import CONNECT, PASSWORD, UPGRADE, User, attempts, read_all
+from harness.nodes import CONNECT, PASSWORD, PROGRAMS, UPGRADE, User, attempts, read_all
 
 OBSTACLE = obstacle() or (None if shutil.which("openssl") else "needs openssl")
 FORGED = "203.0.113.7"
@@ -119,6 +122,29 @@ class OtherMachines(unittest.TestCase):
             second = f"GET {path} HTTP/1.0\r\nAuthorization: Bearer {self.cluster.token}\r\n\r\n"
             connection.sendall(b"GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n" + second.encode())
             self.assertRegex(read_all(connection), rb"(?s)^HTTP/1.1 200 .*HTTP/1.1 403 ")
+
+    def test_chatbench_shows_no_token_to_a_node_that_refuses_it(self) -> None:
+        tokens: list[str | None] = []
+
+        class Refusing(http.server.BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                tokens.append(self.headers["Authorization"])
+                self.send_error(403, explain="plain HTTP is refused")
+
+            def log_message(self, format: str, *arguments: object) -> None:
+                pass
+
+        server = self.enterContext(http.server.HTTPServer((CLIENT_ADDRESS, 0), Refusing))
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        settings = json.loads((self.cluster.folder / "cluster.json5").read_text())
+        settings["nodes"][0] |= {"adminHost": CLIENT_ADDRESS, "adminPort": server.server_port}
+        file = self.cluster.folder / "refusing.json5"
+        file.write_text(json.dumps(settings))
+        command = [PROGRAMS / "chatbench", "--config", file, "send"]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=90)
+        self.assertIn("plain HTTP is refused", done.stderr)
+        self.assertEqual((done.returncode, tokens), (1, [None]))
 
     def test_plain_text_gets_no_websocket(self) -> None:
         connection = self.plain("client")

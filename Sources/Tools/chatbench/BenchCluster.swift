@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatWire
 import ClientCore
 import Configuration
 import HTTPWire
@@ -20,6 +21,28 @@ struct BenchCluster {
             adminToken = try Secrets.adminToken(configuration.secretDirectory)
         } catch {
             throw .usage("\(error)")
+        }
+    }
+
+    /// When a node refuses plain text, the network has seen the admin token already. So this
+    /// provokes the refusal with requests that have no token.
+    func checkPlainText() throws(BenchFailure) {
+        let probe = HTTPCall(APIRoute("GET", "/v1/logins"))
+        var calls: [PooledCall] = []
+        for node in configuration.nodes {
+            var ports = [ServerAddress(host: node.adminHost, port: node.adminPort)]
+            if node.has(.gateway) {
+                ports.append(ServerAddress(host: node.host, port: node.clientPort))
+            }
+            for port in ports where port.isExposed {
+                let server = try Self.address(port.host, port.port)
+                calls.append(PooledCall(server: server, request: probe.encoded(for: port)))
+            }
+        }
+        var pool = try CallPool()
+        let responses = try pool.perform(calls, timeout: .seconds(2))
+        for (call, response) in zip(calls, responses) where response?.status == 403 {
+            _ = try Self.body(of: response, call.server.description)
         }
     }
 

@@ -82,7 +82,9 @@ enum BenchProgram {
         _ settings: Settings, _ invocation: Invocation
     ) throws(BenchFailure) -> Bool {
         try raiseDescriptorLimit()
-        let line = try measure(settings, try BenchCluster(config: invocation.config))
+        let cluster = try BenchCluster(config: invocation.config)
+        try cluster.checkPlainText()
+        let line = try measure(settings, cluster)
         print(invocation.isJSON ? line.encoded().text ?? "" : line.text)
         return line.isComplete
     }
@@ -95,6 +97,7 @@ enum BenchProgram {
         try raiseDescriptorLimit()
         let seed = SystemRandom.seed()
         let cluster = try BenchCluster(config: config)
+        try cluster.checkPlainText()
         var builder = try PopulationBuilder(cluster, settings, seed: seed)
         let population = try builder.populate()
         let servers = ServerProcesses(try builder.nodeStatuses())
