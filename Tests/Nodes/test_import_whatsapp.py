@@ -1,8 +1,10 @@
 """WhatsApp's exports have no ids, so their messages show which stored chat they continue."""
 
 import itertools
+import json
 import unittest
 import zipfile
+from unittest import mock
 
 from harness import nodes
 from harness.imports import Cluster, notes
@@ -132,6 +134,37 @@ class Continuing(unittest.TestCase):
             for text in ["secret", "secret, edited"]:
                 talk[1] = f"02 Pim: {text}"
                 self.assertEqual(self.bring(title, talk)["counts"]["messages"]["stored"], 0)
+
+    def test_no_id_confirms_a_guess_at_a_deleted_or_replaced_text(self):
+        cluster = self.cluster
+        chat = self.bring("Choir", TALK)["chat_list"][0]["chat"]
+        path, oda, pim = f"/v1/chats/{chat}/messages", self.user("Oda"), self.user("Pim")
+        first, second, _, last = cluster.chat(chat, pim)["messages"]
+        changes = [
+            {"op": "delete", "seq": first["seq"]},
+            {"op": "edit", "seq": last["seq"], "text": "Lost"},
+        ]
+        for change in changes:
+            cluster.call(path, oda, "POST", change | {"client_id": nodes.client_id()})
+        reads = [path, f"/v1/chats/{chat}", "/v1/chats", "/v1/search?q=Lost"]
+        shown = json.dumps([cluster.call(read, pim) for read in reads])
+        self.assertIn(second["client_id"], shown)
+        for message in first, last:
+            self.assertIn(message["digest"], shown)
+            self.assertNotIn(message["client_id"][-12:], shown)
+        ids = {one["client_id"] for one in cluster.chat(chat, pim)["messages"]}
+        self.assertEqual(len(ids), 4)
+
+        # The import still knows these messages by their ids.
+        key = cluster.order("key", "create", "reader", "--may", "read,chats")["token"]
+        with mock.patch.object(cluster, "key", key):
+            stored = json.dumps(cluster.call(path))
+        for message in first, last:
+            self.assertIn(message["client_id"], stored)
+        counts = self.bring("Choir", [*TALK, "05 Pim: New"])["counts"]["messages"]
+        self.assertEqual((counts["present"], counts["stored"]), (4, 1))
+        texts = [one.get("text") for one in cluster.chat(chat, pim)["messages"]]
+        self.assertEqual(texts, [None, "I do", "Good", "Lost", "New"])
 
     def test_the_encoding_of_a_zip_file_applies_only_to_its_names(self):
         def bring_zip(lines):

@@ -10,7 +10,7 @@ extension EntryFrame {
             chat: chat, seq: entry.seq, ord: entry.ord, time: entry.time, from: entry.from,
             kind: EntryKind(entry.kind))
         digest = entry.digest
-        clientID = entry.clientID
+        clientID = entry.shownClientID
         text = entry.body?.text
         replyTo = entry.body?.replyTo
         mentions = entry.body?.mentions ?? []
@@ -64,6 +64,21 @@ extension EntryFrame {
     /// copy.
     public static func pushedTail(of entry: ChatEntry, chat: ChatID) -> Bytes {
         EntryFrame(entry, chat: chat).encodedTailForPush()
+    }
+}
+
+extension ChatEntry {
+    /// An imported message's id is a hash of its `source`, which for WhatsApp is a hash of its
+    /// line. That would confirm a guess at the text, so the message shows another id once the text
+    /// is deleted or replaced.
+    ///
+    /// An entry from before format 8 keeps the id that devices have stored, because its digest
+    /// confirms the guess anyway.
+    fileprivate var shownClientID: ClientMessageID? {
+        guard kind == .message, isImported, body == nil || replacingEdit != nil,
+            digest == EntryDigest.headerDigest(of: self)
+        else { return clientID }
+        return ClientMessageID(time: time, random: (0, seq.rawValue))
     }
 }
 

@@ -24,11 +24,29 @@ public enum EntryDigest {
         of content: UnsafeRawBufferPointer, at seq: SequenceNumber
     ) -> UInt64 {
         let id = ChatEntry.hasClientID(content) ? ChatEntry.clientID(in: content) : nil
-        let time = UInt64(bitPattern: ChatEntry.time(in: content).milliseconds)
-        let kind = UInt64(content[ChatEntry.kindOffset])
-        var hash = XXH64.hash(id?.low ?? 0, seed: id?.high ?? 0)
-        hash = XXH64.hash(time, seed: hash ^ ChatEntry.sender(in: content).rawValue)
-        return XXH64.hash(seq.rawValue, seed: hash ^ kind)
+        return headerDigest(
+            at: seq, time: ChatEntry.time(in: content), from: ChatEntry.sender(in: content),
+            kind: content[ChatEntry.kindOffset], id: id)
+    }
+
+    /// The header digest of a decoded entry.
+    public static func headerDigest(of entry: ChatEntry) -> UInt64 {
+        headerDigest(
+            at: entry.seq, time: entry.time, from: entry.from, kind: entry.kind.rawValue,
+            id: entry.clientID)
+    }
+
+    @inline(__always)
+    private static func headerDigest(
+        at seq: SequenceNumber, time: WallTime, from: UserID, kind: UInt8, id: ClientMessageID?
+    ) -> UInt64 {
+        // An imported entry's id may be a hash of its text. Such an id has exactly the entry's
+        // time, so that test finds it without decoding the entry. Leaving out a client's id that
+        // happens to have this time does no harm, because the time still reveals a restore.
+        let covered: ClientMessageID? = id?.time == time ? nil : id
+        var hash = XXH64.hash(covered?.low ?? 0, seed: covered?.high ?? 0)
+        hash = XXH64.hash(UInt64(bitPattern: time.milliseconds), seed: hash ^ from.rawValue)
+        return XXH64.hash(seq.rawValue, seed: hash ^ UInt64(kind))
     }
 
     /// The chain at `entry`.

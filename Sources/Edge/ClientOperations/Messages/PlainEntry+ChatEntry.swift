@@ -36,4 +36,14 @@ extension EncodedEntry {
         }
         json.value(EntryFrame(decoded, chat: chat))
     }
+
+    /// Like `write`, but always with the stored client id. A repeated import recognises a deleted
+    /// message by that id, which users no longer get.
+    func writeForKey(in chat: ChatID, into json: inout JSONWriter) {
+        if let plain = plain(in: chat) { return json.value(plain) }
+        let entry: ChatEntry = decoded
+        var frame = EntryFrame(entry, chat: chat)
+        frame.clientID = entry.clientID
+        json.value(frame)
+    }
 }

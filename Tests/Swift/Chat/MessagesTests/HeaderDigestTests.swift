@@ -19,8 +19,8 @@ extension TestGroup {
     /// Adds entries of each stored form, with `word` in their content.
     fileprivate mutating func chat(saying word: Bytes) throws {
         let imported = ImportedEntry(
-            source: Bytes("s\(index)"), time: WallTime(milliseconds: now), from: UserID(1),
-            body: MessageBody(text: word))
+            source: Bytes(word.array + Array("\(index)".utf8)), time: WallTime(milliseconds: now),
+            from: UserID(1), body: MessageBody(text: word))
         let batch = EntryImport(chat: Self.chat, isDryRun: false, entries: [imported])
         let head = try entries().count
         _ = try apply(.importEntries(batch))
@@ -148,7 +148,8 @@ struct HeaderDigestTests {
 
     @Test func `reveal that a lost message was sent again`() throws {
         var group = try TestGroup(in: .eighth)
-        let id = group.freshID()
+        // A client makes its id before the message arrives.
+        let id = group.freshID(at: group.now - 1)
         var (later, another) = (group, group)
         later.now += 1
         _ = try group.post(by: 1, id: id)
@@ -163,6 +164,12 @@ struct HeaderDigestTests {
         group.now += 1
         let id = try #require(ClientMessageID("018bcfe5-6801-7000-8000-00000000002a"))
         _ = try group.post("Hi", by: 1, id: id)
-        #expect(try group.digests() == [0x2468_cd01_820e_3a78, 0xf0a9_147d_952e_d546])
+        let earlier = try #require(ClientMessageID("018bcfe5-6800-7000-8000-00000000002a"))
+        _ = try group.post("Hi", by: 1, id: earlier)
+        let expected: [UInt64] = [
+            0x2468_cd01_820e_3a78, 0xd655_5ef8_b87e_34b2, 0x0935_4b2b_9645_9d09,
+        ]
+        #expect(try group.digests() == expected)
+        #expect(try group.entries().map { EntryDigest.headerDigest(of: $0) } == expected)
     }
 }
