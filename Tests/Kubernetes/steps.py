@@ -66,6 +66,7 @@ REFUSALS = [
     ("would refuse the clients of", {"settings": {}, "clientURL": "https://chat.example"}),
     ("passwords in plain text", WITH_INGRESS | {"clientURL": "http://chat.example"}),
     ("An Ingress beside a Service", WITH_INGRESS | {"service": {"type": "LoadBalancer"}}),
+    ("may be outside Kubernetes", WITH_INGRESS | {"bucket": WITH_KEY}),
     ("would refuse the Ingress", WITH_INGRESS | TRUSTS_NOBODY),
     ("LoadBalancer needs a certificate", TRUSTS_NOBODY | {"service": {"type": "LoadBalancer"}}),
     ("would refuse the clients of", TRUSTS_NOBODY | {"clientURL": "https://chat.example"}),
@@ -237,7 +238,7 @@ class Steps:
             ({"settings": {}}, None),
             (TRUSTS_NOBODY, []),
             (WITH_TLS | {"service": {"type": "LoadBalancer"}}, None),
-            (WITH_INGRESS, ["0.0.0.0/0", "::/0"]),
+            (WITH_INGRESS | {"bucket": {"endpoint": "http://s3.files.svc"}}, ["0.0.0.0/0", "::/0"]),
             (WITH_INGRESS | {"settings": {"trustedNetworks": ["10.1.0.0/16"]}}, ["10.1.0.0/16"]),
         ]:
             objects = release.render("chat", values)

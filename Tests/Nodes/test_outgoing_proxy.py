@@ -24,6 +24,12 @@ class OutgoingProxy(unittest.TestCase):
         self.cluster.use_every_server()
         self.cluster.back_up_and_check(self.bucket)
 
+    def test_plain_text_goes_to_no_name_behind_it(self):
+        self.cluster.settings["trustedNetworks"] = []
+        self.cluster.save()
+        errors = self.cluster.use_bucket(self.bucket, "backups").stderr
+        self.assertRegex(errors, r'no plain text by proxy to far\.test: .*https.*"direct"')
+
     def test_failures_name_their_cause(self):
         self.cluster.trust_another_authority()
         self.cluster.start()

@@ -50,8 +50,8 @@ public struct UpgradeStatus: AdminShape {
     public var format: ClusterFormat
     /// Ascending.
     public var nodes: [Node]
-    /// Whether other machines can reach the answering node, and it runs without the key
-    /// `trustedNetworks`. Finishing the upgrade could then lock out its clients.
+    /// Whether other machines can reach the answering node or get its events over `http`, and it
+    /// runs without the key `trustedNetworks`. Finishing the upgrade could then cut them off.
     public var lacksTrustedNetworks: Bool = false
 
     public init(node: NodeID, isFenced: Bool, format: ClusterFormat, nodes: [Node]) {
@@ -63,10 +63,14 @@ public struct UpgradeStatus: AdminShape {
 
     /// Why the upgrade is not finished while these nodes lack `trustedNetworks`.
     public static func adviceOnNetworks(of nodes: [NodeID]) -> String {
-        "other machines can reach \(nodes.map(\.description).joined(separator: ", ")), and the"
-            + " configuration in force there has no \"trustedNetworks\". After the upgrade, only"
-            + " the networks in that list may use plain HTTP or the coordination port. Write it"
-            + " into each node's file, such as [\"10.0.0.0/24\"] or [], and reload the nodes"
+        let names: String = nodes.map(\.description).joined(separator: ", ")
+        return """
+            other machines can reach \(names), or get events from there over http, and the \
+            configuration in force there has no "trustedNetworks". After the upgrade, only the \
+            networks in that list may use plain HTTP or the coordination port, or be a hook or a \
+            bucket with an http address. Write it into each node's file, such as \
+            ["10.0.0.0/24"] or [], and reload the nodes
+            """
     }
 
     /// The newest format that a registered node reads.

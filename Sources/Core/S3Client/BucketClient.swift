@@ -67,12 +67,14 @@ public final class BucketClient {
     private var renewal: (identity: WebIdentity, deadline: Instant)?
 
     public init(
-        for environment: BucketEnvironment, _ curl: Curl, proxy: HTTPProxy?, policy: RetryPolicy
+        for environment: BucketEnvironment, _ curl: Curl, proxy: HTTPProxy?,
+        plainText: PlainTextRule, policy: RetryPolicy
     ) throws(CurlFailure) {
         (self.environment, self.policy) = (environment, policy)
         transfers = try HTTPTransfers(
             curl, limit: .silence(policy.timeout), connectionsMaximum: Self.connectionsMaximum,
             proxy: proxy)
+        transfers.plainText = plainText
     }
 
     /// Whether a role's access key is being fetched. `wait` then has work even without a request.

@@ -14,7 +14,8 @@ public struct PushShell<Ticket> {
     private var answers: [(ticket: Ticket, answer: PushAnswer)] = []
 
     public init(
-        _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?
+        _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?,
+        plainText: PlainTextRule = PlainTextRule()
     ) throws(CurlFailure) {
         // Web Push goes to many hosts, which share the connections. So that a host that hangs
         // cannot take them all, each gets at most a quarter, as do all unknown hosts together.
@@ -31,6 +32,7 @@ public struct PushShell<Ticket> {
             connectionsMaximum: connectionsMaximum, hostConnectionsMaximum: hostConnectionsMaximum,
             proxy: proxy)
         version = credentials.provider == .apns ? .http2 : .negotiated
+        transfers.plainText = plainText
     }
 
     /// Starts to send a notification. `wait` returns the answer once, within 25 s. The caller must

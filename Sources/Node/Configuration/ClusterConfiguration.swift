@@ -43,10 +43,13 @@ public struct ClusterConfiguration: Sendable {
     /// Whether `tls.required` names the port. That counts only until the upgrade is finished.
     public func requiresTLS(on port: NodePort) -> Bool { tls?.required.contains(port) == true }
 
-    /// Whether other machines can reach the node's ports, and the file does not say which to trust.
+    /// Whether the file does not say which networks to trust, although other machines can reach the
+    /// node's ports, or a hook there may get plain text.
     public func lacksTrustedNetworks(for id: NodeID) -> Bool {
         guard !trustedNetworks.isGiven, let node = node(id) else { return false }
-        return ![node.bindHost ?? node.host, node.adminHost].allSatisfy(HostName.isLoopback)
+        let hooks: [String] = settings.node.hooks.filter { !$0.address.usesTLS }.map(\.address.host)
+        let hosts: [String] = [node.bindHost ?? node.host, node.adminHost] + hooks
+        return !hosts.allSatisfy(HostName.isLoopback)
     }
 
     /// The scheme with which a browser reaches the node's admin port.

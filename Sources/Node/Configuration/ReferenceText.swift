@@ -190,7 +190,7 @@ public enum ReferenceText {
 
           // The networks that may use plain HTTP, the coordination port and X-Forwarded-For, up to
           // 256, such as ["10.0.0.0/24", "2001:db8::5"]. A node always trusts its own machine.
-          // SIGHUP reloads the list.
+          // Hooks and buckets with an http address must be there too. SIGHUP reloads the list.
           trustedNetworks: [],
 
           // With this section apps, browsers and Prometheus can use TLS, and clients are sent to

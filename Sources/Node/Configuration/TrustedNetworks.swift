@@ -1,11 +1,10 @@
 public import SystemIO
 
-/// The networks from which a node accepts plain text and ZooKeeper's clients. It is the key
-/// `trustedNetworks`, and like the protected mode of Redis.
+/// The networks with which a node exchanges plain text, and from which it accepts ZooKeeper's
+/// clients. It is the key `trustedNetworks`, and like the protected mode of Redis.
 public struct TrustedNetworks: Hashable, Sendable {
     /// Each new connection is compared with all of them.
     private static let countMaximum: Int = 256
-    private static let loopback: [IPNetwork] = ["127.0.0.0/8", "::1"].compactMap(IPNetwork.init)
 
     /// Nil if the file lacks the key.
     private var networks: [IPNetwork]?
@@ -36,10 +35,11 @@ public struct TrustedNetworks: Hashable, Sendable {
     /// Whether the file has the key, even with an empty list.
     public var isGiven: Bool { networks != nil }
 
+    public var listed: [IPNetwork] { networks ?? [] }
+
     /// Whether a connection from `source` to `target` is trusted. One from the node's own machine
     /// always is, because it crosses no network.
     public func include(_ source: SocketAddress, connectedTo target: SocketAddress) -> Bool {
-        Self.loopback.contains { $0.contains(source) } || source.host == target.host
-            || networks?.contains { $0.contains(source) } == true
+        source.isLoopback || source.host == target.host || listed.contains { $0.contains(source) }
     }
 }

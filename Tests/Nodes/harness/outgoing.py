@@ -95,6 +95,8 @@ class ProxiedCluster(PushCluster):
         issuer = {"name": "work", "iss": "work", "aud": "chat", "keys": f"{app}/keys", "web": web}
         self.settings["accounts"]["issuers"] = [issuer]
         self.settings["proxy"] = {"url": f"http://127.0.0.1:{proxy_port}", "user": USER}
+        # Only the proxy knows the far host's address, so plain text needs trust in all.
+        self.settings["trustedNetworks"] = ["0.0.0.0/0"]
         self.save()
         self.services.write_secrets(self.secrets)
         self.set_password(PASSWORD)

@@ -50,6 +50,7 @@ public struct Curl: Sendable {
         case authoritiesFile = 10_065
         case authoritiesFolder = 10_097
         case socketContext = 10_149
+        case openContext = 10_164
         case body = 10_165
         case seekContext = 10_168
         case user = 10_173
@@ -63,6 +64,7 @@ public struct Curl: Sendable {
         case uploadFunction = 20_012
         case headerFunction = 20_079
         case socketFunction = 20_148
+        case openFunction = 20_163
         case seekFunction = 20_167
     }
 
@@ -76,6 +78,7 @@ public struct Curl: Sendable {
 
     /// What `curl_easy_getinfo` can tell about a transfer. Source: CURLINFO in curl/curl.h.
     enum Fact: Int32 {
+        case peerHost = 0x10_0020
         case authoritiesFile = 0x10_003D
         case status = 0x20_0002
         case verifyResult = 0x20_000D

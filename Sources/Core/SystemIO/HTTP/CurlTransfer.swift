@@ -5,6 +5,8 @@ import Glibc
 final class CurlTransfer {
     private typealias Callback =
         @convention(c) (UnsafeMutableRawPointer?, Int, Int, UnsafeRawPointer) -> Int
+    private typealias OpenCallback =
+        @convention(c) (UnsafeRawPointer, Int32, UnsafeRawPointer) -> Int32
 
     private static let retryField = "retry-after"
     private static let headerBytesMaximum = 64 << 10
@@ -35,6 +37,12 @@ final class CurlTransfer {
     private let needsWholeBody: Bool
     /// Nil if the transfer goes directly to its host.
     private let proxy: HTTPProxy?
+    /// Nil if the transfer uses TLS.
+    private let plainText: PlainTextRule?
+    /// Why `plainText` has refused an address of the host. It is the cause of a failure only if no
+    /// other address has passed.
+    private var refusal: HTTPTransfer.Failure?
+    private var hasTrustedAddress = false
     /// The lists of header lines that libcurl refers to. They are freed with the transfer.
     private var lists: [Curl.Handle] = []
     private var upload: UploadedBody?
@@ -48,7 +56,7 @@ final class CurlTransfer {
 
     init(
         _ transfer: HTTPTransfer, _ curl: Curl, limit: HTTPTransfers.TimeLimit,
-        authoritiesFile: String?, proxy: HTTPProxy?
+        authoritiesFile: String?, proxy: HTTPProxy?, plainText: PlainTextRule
     ) throws(HTTPTransfer.Failure) {
         try transfer.check()
         guard let handle = curl.newTransfer() else { throw .init(reason: "out of memory") }
@@ -59,9 +67,11 @@ final class CurlTransfer {
         wantedFields = transfer.wantedFields + [Self.retryField]
         needsWholeBody = transfer.method != nil
         self.proxy = proxy?.carries(transfer.host) == true ? proxy : nil
+        self.plainText = transfer.usesTLS ? nil : plainText
         self.limit = limit
         self.handle = handle
         self.curl = curl
+        try setPlainTextRule(for: transfer.host)
         if let path = transfer.destination { destination = try TransferredFile(path, .replace) }
         try setRequest(transfer)
         try setMethod(of: transfer)
@@ -83,6 +93,7 @@ final class CurlTransfer {
     /// arrive whole.
     func result(code: Int32) -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
         if let interruption { return .failure(interruption) }
+        if let refusal, !hasTrustedAddress { return .failure(refusal) }
         // The proxy's status must never count as the server's: after a 410 from a push service, the
         // node deletes the device's push token.
         let tunnelStatus = curl.fact(.tunnelStatus, of: handle)
@@ -103,8 +114,7 @@ final class CurlTransfer {
     /// Ends a transfer whose deadline has passed. Its connection may be dead, so it closes if no
     /// other transfer uses it.
     func expire() -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
-        let code = curl.set(.forbidReuse, of: handle, to: 1)
-        invariant(code == 0, "libcurl refuses an option that it has always had: \(code)")
+        forbidReuse()
         return result(code: Curl.Code.timedOut)
     }
 
@@ -204,6 +214,53 @@ final class CurlTransfer {
         try set(.socketContext, Int(EventPoll.milliseconds(of: unacknowledged)))
     }
 
+    /// Makes libcurl ask before it connects to an address, of the host or of the proxy.
+    private func setPlainTextRule(for host: String) throws(HTTPTransfer.Failure) {
+        guard let plainText else { return }
+        if proxy != nil, let failure = plainText.refusal(behindProxy: host) { throw failure }
+        let opener: OpenCallback = { transfer, _, target in
+            CurlTransfer.at(transfer).openSocket(to: target)
+        }
+        try set(.openFunction, unsafeBitCast(opener, to: Int.self))
+        try set(.openContext, address)
+    }
+
+    /// Returns a new socket, or -1, after which libcurl tries the host's next address.
+    ///
+    /// Source: curl_sockaddr in curl/curl.h — family, type, protocol, length, and the address.
+    private func openSocket(to target: UnsafeRawPointer) -> Int32 {
+        let family: Int32 = target.load(as: Int32.self)
+        let length: Int = Int(target.load(fromByteOffset: 12, as: UInt32.self))
+        var storage = sockaddr_storage()
+        withUnsafeMutableBytes(of: &storage) { (bytes: UnsafeMutableRawBufferPointer) in
+            let count: Int = min(length, bytes.count)
+            bytes.copyMemory(from: UnsafeRawBufferPointer(start: target + 16, count: count))
+        }
+        guard let peer = SocketAddress(storage) else { return -1 }
+        if let failure = plainText?.refusal(of: peer) {
+            refusal = refusal ?? failure
+            return -1
+        }
+        hasTrustedAddress = true
+        return Glibc.socket(family, StreamSocket.kind, Int32(IPPROTO_TCP))
+    }
+
+    /// A busy connection stays open for ever. So if its address has lost its trust, this answer is
+    /// its last.
+    private func closeConnectionIfUntrusted() {
+        guard let plainText,
+            let host = UnsafePointer<CChar>(bitPattern: curl.fact(.peerHost, of: handle)),
+            let peer = SocketAddress(host: String(cString: host), port: 0),
+            plainText.refusal(of: peer) != nil
+        else { return }
+        forbidReuse()
+    }
+
+    private func forbidReuse() {
+        let code = curl.set(.forbidReuse, of: handle, to: 1)
+        invariant(code == 0, "libcurl refuses an option that it has always had: \(code)")
+    }
+
     /// Setting an empty proxy, or an empty list of direct hosts, keeps libcurl from reading the
     /// environment variables `https_proxy` and `no_proxy`.
     private func setProxy() throws(HTTPTransfer.Failure) {
@@ -266,7 +323,10 @@ final class CurlTransfer {
         bytesDidMove()
         headerBytes += line.count
         guard headerBytes <= Self.headerBytesMaximum else { return 0 }
-        if line.starts(with: "HTTP/".utf8) { fields = [:] }
+        if line.starts(with: "HTTP/".utf8) {
+            fields = [:]
+            closeConnectionIfUntrusted()
+        }
         for name in wantedFields where line.starts(with: "\(name):".utf8, by: { $0 | 0x20 == $1 }) {
             var value = line.dropFirst(name.utf8.count + 1).drop { $0 <= 0x20 }
             while let last = value.last, last <= 0x20 { value = value.dropLast() }

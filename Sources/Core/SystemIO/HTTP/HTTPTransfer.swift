@@ -50,7 +50,8 @@ public struct HTTPTransfer: Sendable {
         /// The reason never quotes the URL, because URLs can contain tokens.
         public let reason: String
         public let isTimeout: Bool
-        /// A file on this machine could not be read or written, so a retry would not help.
+        /// The cause is on this machine, so a retry would not help: a file could not be read or
+        /// written, or the `PlainTextRule` has refused the address.
         public private(set) var isLocal = false
 
         public var description: String { reason }

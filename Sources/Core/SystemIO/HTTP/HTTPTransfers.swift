@@ -25,6 +25,8 @@ public final class HTTPTransfers {
     /// that, libcurl would open a connection of its own, so those wait here.
     private static let streamsMaximum = 100
 
+    /// Where `http` requests may go. Set it before the first one.
+    public var plainText: PlainTextRule = PlainTextRule()
     private let curl: Curl
     /// libcurl's multi handle, which runs the transfers and keeps their connections.
     private let pool: Curl.Handle
@@ -79,7 +81,7 @@ public final class HTTPTransfers {
         do throws(HTTPTransfer.Failure) {
             let transfer = try CurlTransfer(
                 request, curl, limit: request.limit ?? limit, authoritiesFile: authoritiesFile,
-                proxy: proxy)
+                proxy: proxy, plainText: plainText)
             running.append(transfer)
         } catch {
             finished.append(.init(id: request.id, result: .failure(error)))

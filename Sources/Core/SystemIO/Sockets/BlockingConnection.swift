@@ -16,12 +16,22 @@ public final class BlockingConnection {
 
     /// Tries each address of the host.
     ///
-    /// - Parameter trust: nil for plain text.
+    /// - Parameters:
+    ///   - trust: nil for plain text.
+    ///   - rule: leaves out the addresses that it refuses. If none is left, its refusal is thrown.
     public static func open(
-        to host: String, port: UInt16, trusting trust: TLSTrust?, until deadline: Instant
+        to host: String, port: UInt16, trusting trust: TLSTrust?, until deadline: Instant,
+        within rule: PlainTextRule? = nil
     ) throws -> BlockingConnection {
         var failure: any Error = NameFailure(description: "\(host) has no address")
-        let addresses = try SocketAddress.addresses(of: host, port: port)
+        var addresses: [SocketAddress] = []
+        for address in try SocketAddress.addresses(of: host, port: port) {
+            if let refusal = rule?.refusal(of: address) {
+                failure = refusal
+            } else {
+                addresses.append(address)
+            }
+        }
         for (index, address) in addresses.enumerated() {
             do {
                 let connection = BlockingConnection(

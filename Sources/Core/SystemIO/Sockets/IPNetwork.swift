@@ -2,6 +2,10 @@
 ///
 /// Source: RFC 4632 §3.1, RFC 4291 §2.3.
 public struct IPNetwork: Hashable, Sendable {
+    /// All addresses of IPv4, and all of IPv6.
+    public static let everything: [IPNetwork] = ["0.0.0.0/0", "::/0"].compactMap(IPNetwork.init)
+    fileprivate static let loopback: [IPNetwork] = ["127.0.0.0/8", "::1"].compactMap(IPNetwork.init)
+
     private let first: [UInt8]
     private let prefixBits: Int
 
@@ -27,4 +31,8 @@ public struct IPNetwork: Hashable, Sendable {
                 return (bytes[index] >> hostBits) << hostBits == first[index]
             }
     }
+}
+
+extension SocketAddress {
+    public var isLoopback: Bool { IPNetwork.loopback.contains { $0.contains(self) } }
 }

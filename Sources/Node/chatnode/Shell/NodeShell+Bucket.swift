@@ -26,7 +26,7 @@ extension NodeShell {
             let worker = try BucketWorker(
                 secretDirectory: configuration.secretDirectory,
                 timeout: configuration.settings.node.bucket.requestTimeout, proxy: settings.proxy,
-                results: messages)
+                plainText: settings.plainText, results: messages)
             _ = try WorkerThread.start(name: "bucket", worker)
             (bucketWorker, descriptors) = (worker, budget)
             return nil

@@ -37,6 +37,7 @@ extension NodeShell {
             changed.append("trustedNetworks")
         }
         configuration.trustedNetworks = next.trustedNetworks
+        updatePlainTextRule()
         let postponed = SettingTable.changes(from: current, to: next.settings)
         configuration.settings = current
         handle(.settingsReloaded(current.node.gateway))

@@ -69,6 +69,13 @@ extension NodeShell {
         oldConnections.links.insert(connection.id)
     }
 
+    /// Tells the workers where hooks, checks, push and the bucket may get plain text. During an
+    /// upgrade that is everywhere, because the previous release refuses `trustedNetworks`.
+    func updatePlainTextRule() {
+        let listed: [IPNetwork] = configuration.trustedNetworks.listed
+        settings.plainText.trust(only: keepsOldRules ? IPNetwork.everything : listed)
+    }
+
     // MARK: Failures
 
     func failTLS(of connection: ShellConnection, _ failure: TLSFailure) {

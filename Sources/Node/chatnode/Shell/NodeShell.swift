@@ -30,6 +30,8 @@ struct ShellSettings: Sendable {
     var push: [PushCredentials] = []
     var mail: MailServer?
     var proxy: HTTPProxy?
+    /// Where the workers may send requests without TLS. `updatePlainTextRule` keeps it current.
+    let plainText: PlainTextRule = PlainTextRule()
     /// The identity providers whose users may log in.
     var issuers: [IssuerKeySource] = []
 }
@@ -202,7 +204,7 @@ final class NodeShell {
             for credentials in settings.push {
                 pushWorkers[credentials.provider.rawValue] = try PushWorker(
                     credentials, connectionsMaximum: descriptors.pushConnectionsMaximum,
-                    proxy: settings.proxy, results: messages)
+                    proxy: settings.proxy, plainText: settings.plainText, results: messages)
             }
         } catch {
             throw .system(error)
@@ -223,6 +225,7 @@ final class NodeShell {
             try Listener(port, on: address)
         }
         knowsFormat = node.beganInFoundedCluster
+        updatePlainTextRule()
     }
 
     private static func hookWorkers(
@@ -238,11 +241,11 @@ final class NodeShell {
             if let check = hook.check, let curl = settings.curl {
                 checkWorker = try CheckWorker(
                     timeout: check.timeout, key: key, nextKey: nextKey, curl: curl,
-                    proxy: settings.proxy, results: results)
+                    settings: settings, results: results)
             } else {
                 hooks[hook.name] = try HookWorker(
                     key: key, nextKey: nextKey, library: hook.address.usesTLS ? settings.tls : nil,
-                    proxy: settings.proxy, results: results)
+                    proxy: settings.proxy, plainText: settings.plainText, results: results)
             }
         }
         return (hooks, checkWorker)
@@ -406,6 +409,7 @@ final class NodeShell {
         guard nextMeasurement <= now else { return }
         nextMeasurement = now + .seconds(1)
         if !node.isFenced { knowsFormat = true }
+        updatePlainTextRule()
         fileWatch.ask(at: now, needsOldLinks: keepsOldRules)
         watchdog.signs.post(.running)
         disk.isStalled = !node.diskStalls.isEmpty

@@ -23,16 +23,19 @@ final class BucketWorker: ThreadBody {
     private let secretDirectory: String
     private let timeout: Duration
     private let proxy: HTTPProxy?
+    private let plainText: PlainTextRule
     private let results: Mailbox<ShellMessage>
 
     init(
         secretDirectory: String, timeout: Duration, proxy: HTTPProxy?,
+        plainText: PlainTextRule,
         results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
         tasks = try Mailbox()
         self.secretDirectory = secretDirectory
         self.timeout = timeout
         self.proxy = proxy
+        self.plainText = plainText
         self.results = results
     }
 
@@ -104,7 +107,7 @@ final class BucketWorker: ThreadBody {
             let current =
                 try client
                 ?? BucketClient(
-                    for: environment, Curl(), proxy: worker.proxy,
+                    for: environment, Curl(), proxy: worker.proxy, plainText: worker.plainText,
                     policy: .node(totalMaximum: worker.timeout))
             (client, variables, isKeyCurrent) = (current, found, true)
             return current

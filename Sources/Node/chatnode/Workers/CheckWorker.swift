@@ -24,10 +24,11 @@ final class CheckWorker: ThreadBody {
     private let nextKey: Bytes?
     private let curl: Curl
     private let proxy: HTTPProxy?
+    private let plainText: PlainTextRule
     private let results: Mailbox<ShellMessage>
 
     init(
-        timeout: Duration, key: Bytes, nextKey: Bytes?, curl: Curl, proxy: HTTPProxy?,
+        timeout: Duration, key: Bytes, nextKey: Bytes?, curl: Curl, settings: ShellSettings,
         results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
         tasks = try Mailbox()
@@ -35,7 +36,8 @@ final class CheckWorker: ThreadBody {
         self.key = key
         self.nextKey = nextKey
         self.curl = curl
-        self.proxy = proxy
+        proxy = settings.proxy
+        plainText = settings.plainText
         self.results = results
     }
 
@@ -47,6 +49,7 @@ final class CheckWorker: ThreadBody {
                 let transfers = try HTTPTransfers(
                     curl, limit: .total(timeout), connectionsMaximum: CheckSettings.runningMaximum,
                     proxy: proxy)
+                transfers.plainText = plainText
                 serve(&batch, with: transfers)
             } catch {
                 for (work, _) in batch { report(.none("\(error)"), of: work) }

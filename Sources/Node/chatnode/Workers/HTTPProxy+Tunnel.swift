@@ -4,12 +4,18 @@ import SystemIO
 
 extension HTTPProxy {
     /// A connection whose further bytes the proxy passes to `host` and back (RFC 9110 §9.3.6).
+    ///
+    /// - Parameter rule: nil if the tunnel will carry TLS.
     func openTunnel(
-        to host: String, port: UInt16, until deadline: Instant
+        to host: String, port: UInt16, until deadline: Instant, within rule: PlainTextRule?
     ) throws(HTTPTransfer.Failure) -> BlockingConnection {
+        if let refusal = rule?.refusal(behindProxy: host) { throw refusal }
         let connection: BlockingConnection
         do {
-            connection = try .open(to: self.host, port: self.port, trusting: nil, until: deadline)
+            connection = try .open(
+                to: self.host, port: self.port, trusting: nil, until: deadline, within: rule)
+        } catch let refusal as HTTPTransfer.Failure {
+            throw refusal
         } catch {
             throw .init(reason: Self.absence("\(error)"))
         }

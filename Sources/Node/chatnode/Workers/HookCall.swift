@@ -20,6 +20,8 @@ public struct HookCall: Sendable {
     /// Source: Standard Webhooks, "Request timeouts" — 15 to 30 s. A request that hangs holds up
     /// the later events of its chats, so this is the lower end.
     public var timeout: Duration = .seconds(15)
+    /// Where the request may go if the address has `http`.
+    public var plainText: PlainTextRule = PlainTextRule()
 
     public init(to address: HookAddress, trusting trust: TLSTrust?, proxy: HTTPProxy?) {
         invariant(address.usesTLS == (trust != nil), "only https has, and needs, trusted CAs")
@@ -47,11 +49,14 @@ public struct HookCall: Sendable {
     }
 
     private func connect(until deadline: Instant) throws -> BlockingConnection {
+        let rule: PlainTextRule? = address.usesTLS ? nil : plainText
         guard let proxy, proxy.carries(address.host) else {
             return try BlockingConnection.open(
-                to: address.host, port: address.port, trusting: trust, until: deadline)
+                to: address.host, port: address.port, trusting: trust, until: deadline, within: rule
+            )
         }
-        let tunnel = try proxy.openTunnel(to: address.host, port: address.port, until: deadline)
+        let tunnel = try proxy.openTunnel(
+            to: address.host, port: address.port, until: deadline, within: rule)
         if let trust { try tunnel.startTLS(to: address.host, trusting: trust) }
         return tunnel
     }

@@ -25,10 +25,12 @@ final class HookWorker: ThreadBody {
     /// OpenSSL; nil for an `http` address.
     private let library: OpenSSL?
     private let proxy: HTTPProxy?
+    private let plainText: PlainTextRule
     private let results: Mailbox<ShellMessage>
 
     init(
         key: Bytes, nextKey: Bytes?, library: OpenSSL?, proxy: HTTPProxy?,
+        plainText: PlainTextRule,
         results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
         tasks = try Mailbox()
@@ -37,6 +39,7 @@ final class HookWorker: ThreadBody {
         self.nextKey = nextKey
         self.library = library
         self.proxy = proxy
+        self.plainText = plainText
         self.results = results
     }
 
@@ -54,7 +57,8 @@ final class HookWorker: ThreadBody {
                 }
                 do {
                     if trust == nil, let library { trust = try TLSTrust(library) }
-                    let call = HookCall(to: post.hook.address, trusting: trust, proxy: proxy)
+                    var call = HookCall(to: post.hook.address, trusting: trust, proxy: proxy)
+                    call.plainText = plainText
                     _ = try WorkerThread.start(
                         name: "hook request", Request(work, post, call: call, worker: self))
                     running += 1

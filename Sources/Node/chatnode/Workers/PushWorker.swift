@@ -9,16 +9,19 @@ final class PushWorker: ThreadBody {
     private let credentials: PushCredentials
     private let connectionsMaximum: Int
     private let proxy: HTTPProxy?
+    private let plainText: PlainTextRule
     private let results: Mailbox<ShellMessage>
 
     init(
         _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?,
+        plainText: PlainTextRule,
         results: Mailbox<ShellMessage>
     ) throws(SystemCallFailure) {
         tasks = try Mailbox()
         self.credentials = credentials
         self.connectionsMaximum = connectionsMaximum
         self.proxy = proxy
+        self.plainText = plainText
         self.results = results
     }
 
@@ -29,7 +32,8 @@ final class PushWorker: ThreadBody {
             tasks.receive(into: &batch)
             do throws(CurlFailure) {
                 var shell = try PushShell<WorkID>(
-                    credentials, connectionsMaximum: connectionsMaximum, proxy: proxy)
+                    credentials, connectionsMaximum: connectionsMaximum, proxy: proxy,
+                    plainText: plainText)
                 serve(&batch, with: &shell)
             } catch {
                 let answer = PushAnswer(.serviceFailed(retryAfter: .zero), reason: "\(error)")

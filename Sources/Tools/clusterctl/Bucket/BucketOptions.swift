@@ -16,7 +16,7 @@ struct BucketOptions {
     private let namesConfiguration: Bool
 
     /// The cluster's configuration file, if the command has already read it. It may name a proxy
-    /// for the requests to the bucket.
+    /// for the requests to the bucket, and the networks that may get them in plain text.
     private var configuration: ClusterConfiguration?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
@@ -37,7 +37,10 @@ struct BucketOptions {
     }
 
     func bucket(at address: BucketAddress) throws(ControlFailure) -> Bucket {
-        let proxy = try proxy()
+        let file: ClusterConfiguration? = try configurationIfAny()
+        let proxy: HTTPProxy? = try Self.proxy(in: file)
+        let plainText = PlainTextRule(
+            trusting: file?.trustedNetworks.listed ?? [], advice: " in the file of --config")
         let environment: BucketEnvironment
         do throws(BucketFailure) {
             environment = try BucketEnvironment(bucket: address.bucket, GlobalOptions.variable)
@@ -46,7 +49,7 @@ struct BucketOptions {
         }
         do throws(CurlFailure) {
             let client = try BucketClient(
-                for: environment, try Curl(), proxy: proxy,
+                for: environment, try Curl(), proxy: proxy, plainText: plainText,
                 policy: .command(silenceMaximum: options.timeout ?? Self.silenceMaximum))
             return Bucket(at: address, client: client)
         } catch {
@@ -58,9 +61,14 @@ struct BucketOptions {
         try ScratchFolder(in: Folder(scratchPlace))
     }
 
-    private func proxy() throws(ControlFailure) -> HTTPProxy? {
-        var configuration = configuration
-        if configuration == nil, namesConfiguration { configuration = try options.configuration() }
+    private func configurationIfAny() throws(ControlFailure) -> ClusterConfiguration? {
+        guard configuration == nil, namesConfiguration else { return configuration }
+        return try options.configuration()
+    }
+
+    private static func proxy(
+        in configuration: ClusterConfiguration?
+    ) throws(ControlFailure) -> HTTPProxy? {
         do throws(SecretsFailure) {
             return try configuration?.loadProxy()
         } catch {

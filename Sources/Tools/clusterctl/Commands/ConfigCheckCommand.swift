@@ -47,7 +47,7 @@ struct ConfigCheckCommand: Command {
         let nodes = configuration.nodes.filter { options.node == nil || $0.id == options.node }
         guard !nodes.isEmpty else { throw .usage("\(file) has no such node") }
         var findings = Self.checkFiles(of: configuration, for: nodes)
-        findings.warnings += retired
+        findings.warnings += retired + configuration.plainTextWarnings()
         if options.printsJSON {
             console.write(json(findings))
         } else if findings.problems.isEmpty {

@@ -46,6 +46,26 @@ import Testing
         #expect(failure?.problems.map(\.line) == [3])
     }
 
+    @Test(arguments: [
+        ("http://203.0.113.7/", "", true, 1), ("https://203.0.113.7/", "", false, 0),
+        ("http://127.0.0.1/", "", false, 0), ("http://localhost/", "", false, 0),
+        ("http://203.0.113.7/", "trustedNetworks: []", false, 1),
+        ("http://203.0.113.7/", "trustedNetworks: ['203.0.113.0/24']", false, 0),
+        ("http://app.test/", "proxy: { url: 'http://127.0.0.1:3128' }", true, 1),
+    ])
+    func `a hook without TLS on another machine needs the list`(
+        url: String, members: String, lacksList: Bool, warningsCount: Int
+    ) throws {
+        let text = """
+            { cluster: "tea", stateDirectory: "state",
+              nodes: [{ id: 1, peerPort: 7081, clientPort: 8081, adminPort: 9081 }],
+              hooks: [{ name: "app", url: "\(url)", events: ["message"] }], \(members) }
+            """
+        let file = try ClusterConfiguration.read(Array(text.utf8), file: "a.json5", folder: "/")
+        #expect(file.lacksTrustedNetworks(for: file.nodes[0].id) == lacksList)
+        #expect(file.plainTextWarnings().count == warningsCount)
+    }
+
     @Test func `the list is bounded`() throws {
         let list = { "[\(String(repeating: #""10.0.0.1","#, count: $0))]" }
         #expect(try read(list(256)).isGiven)

@@ -148,6 +148,9 @@ final class HookCallTests {
         ] {
             let address = try #require(HookAddress("http://\(host).test/"))
             var call = HookCall(to: address, trusting: nil, proxy: proxy)
+            let refused = call.post("{}", signature: "1.0")
+            #expect(isUnreached(refused) && refused.description.contains("no plain text"))
+            call.plainText = PlainTextRule(trusting: IPNetwork.everything)
             if host == "hang" { call.timeout = .milliseconds(50) }
             let answer = call.post("{}", signature: "1.0")
             #expect(isUnreached(answer) && answer.description.contains(expected), "\(answer)")

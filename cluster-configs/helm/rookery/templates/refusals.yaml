@@ -64,6 +64,17 @@
 {{- else if not $isInternal }}
 {{- fail (printf "An Ingress beside a Service of type %s needs settings.trustedNetworks: list the network of the Ingress controller, or use the type ClusterIP." .Values.service.type) }}
 {{- end }}
+{{- /* The chart's list has all addresses, so nodes would also send plain text out of Kubernetes. */}}
+{{- $urls := list .Values.bucket.endpoint .Values.bucket.tokenEndpoint }}
+{{- range $settings.hooks }}
+{{- $urls = append $urls .url }}
+{{- end }}
+{{- $inside := printf `^http://([\w-]+|127\.[0-9.]+|\[::1\]|[^/?:]+\.svc(\.%s\.?)?)(:[0-9]+)?([/?]|$)` (regexQuoteMeta .Values.clusterDomain) }}
+{{- range $url := toStrings $urls }}
+{{- if and (hasPrefix "http:" $url) (not (regexMatch $inside $url)) }}
+{{- fail (printf "%s would get plain text, and may be outside Kubernetes: use https or a name like backend.shop.svc, or list its network and that of the Ingress controller in settings.trustedNetworks." (regexFind "^http://[^/?]*" $url)) }}
+{{- end }}
+{{- end }}
 {{- else if not $settings.trustedNetworks }}
 {{- if $settings.tls }}
 {{- if and $isPlain (not $isForwarded) }}
