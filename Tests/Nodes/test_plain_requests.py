@@ -11,10 +11,12 @@ import unittest
 from harness.bucket import MockBucket
 from harness.namespaces import (
     CLIENT_ADDRESS,
+    CLIENT_RANGE,
     NamespaceCluster,
     Network,
     host_address,
     inside,
+    ip,
     obstacle,
 )
 from harness.nodes import User, attempts
@@ -47,6 +49,8 @@ class PlainRequests(unittest.TestCase):
     def setUp(self):
         self.enterContext(inside())
         self.network = Network(1)
+        # The way back for connections that the node opens.
+        ip(self.network.clients, f"route add {CLIENT_RANGE}.1/32 dev host0")
 
     def start(self, event, host=CLIENT_ADDRESS, **keys):
         """Returns a user of a node whose hook is at `host`."""
@@ -75,17 +79,16 @@ class PlainRequests(unittest.TestCase):
     def has_arrived(self, text):
         return any(text.encode() in body for body in self.app.bodies)
 
-    def await_refusal(self, *words):
-        """Waits until this command of clusterctl shows the refusal."""
+    def await_refusal(self, read):
+        """Waits until the result of `read` has the refusal. A log may escape its quotes."""
         for _ in attempts("the refusal"):
             self.assertEqual(self.app.bodies, [])
-            if REFUSAL in str(self.cluster.control(*words)):
+            if REFUSAL in str(read()).replace("\\", ""):
                 return
 
     def test_an_event_waits_until_its_hook_is_trusted(self):
         self.start("message").post("for later")
-        self.await_refusal("hooks")
-        self.cluster.await_line(f"no plain text to {CLIENT_ADDRESS}")
+        self.await_refusal(self.cluster.log)
         check = ["clusterctl", "config", "check", self.cluster.folder / "cluster.json5"]
         # The hook is on the machine of this process, so the check must run on the node's.
         command = [*self.network.command_prefix(0), *self.cluster.command(*check)]
@@ -105,7 +108,7 @@ class PlainRequests(unittest.TestCase):
     def test_a_check_gets_texts_only_while_it_is_trusted(self):
         anna = self.start("check", onFailure="accept", timeoutMilliseconds=5000)
         anna.post("too early")
-        self.await_refusal("problems")
+        self.await_refusal(lambda: self.cluster.control("problems"))
         self.trust(CLIENT_ADDRESS)
         for _ in attempts("a check"):
             anna.post("trusted")

@@ -28,9 +28,7 @@ public final class PlainTextRule: Sendable {
     /// Why no plain text may go on from a proxy to `host`; nil if it may. The proxy resolves names,
     /// so a name passes only if all addresses are trusted.
     public func refusal(behindProxy host: String) -> HTTPTransfer.Failure? {
-        if let address = SocketAddress(host: host, port: 0) {
-            return refusal(of: address)
-        }
+        if let address = SocketAddress(host: host, port: 0) { return refusal(of: address) }
         let listed: [IPNetwork] = networks.withLock { $0 }
         if listed.contains(IPNetwork.everything[0]) { return nil }
         return HTTPTransfer.Failure(

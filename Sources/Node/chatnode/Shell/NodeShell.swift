@@ -225,7 +225,6 @@ final class NodeShell {
             try Listener(port, on: address)
         }
         knowsFormat = node.beganInFoundedCluster
-        updatePlainTextRule()
     }
 
     private static func hookWorkers(
@@ -294,6 +293,7 @@ final class NodeShell {
         // Return memory to the system. The start has freed the snapshots and the names of all
         // files, which is more than the state takes.
         ProcessHeap.trim()
+        updatePlainTextRule()
         try openEverything()
         var ready: [EventPoll.Ready] = []
         while !isFinished {
