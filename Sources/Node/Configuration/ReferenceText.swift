@@ -87,7 +87,8 @@ public enum ReferenceText {
         "    appKeys: [],",
         "    // Up to 8 servers that sign assertions with private keys, such as OpenID",
         "    // Connect providers. The manual's page on issuers has all keys. Default: [].",
-        #"    // { name: "work", iss: "https://id.example", aud: "chat", keys: "work.pem" }"#,
+        #"    // { name: "work", iss: "https://id.example", aud: "chat", keys: "work.pem","#,
+        #"    //   claims: { groups: "staff" } }"#,
         "    issuers: [],",
     ]
 
