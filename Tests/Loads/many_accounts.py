@@ -138,7 +138,7 @@ class Calls:
             other = random.choice([one for one in self.users if one is not user])["user"]
             self.call(None, "POST", "/v1/sessions", log_in | {"device": user["device"]})
             self.call(user, "PUT", f"/v1/chats/{chat}/members/{other}")
-            self.call(user, "GET", f"/v1/users/{other}")
+            self.call(user, "GET", f"/v1/users?ids={other}")
             self.call(user, "DELETE", f"/v1/chats/{chat}/members/{other}")
 
     @contextlib.contextmanager

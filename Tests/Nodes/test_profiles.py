@@ -62,7 +62,7 @@ class Profiles(unittest.TestCase):
             user = key.call("POST", "/v1/users", {"external": one.name})["user"]
             path = f"/v1/users?name=~{user}"
             self.assertEqual(self.gus.call("GET", path)["users"], [])
-            self.gus.call("POST", "/v1/friends", {"user": user})
+            key.call("POST", "/v1/friends", {"user": self.gus.id}, {"On-Behalf-Of": user})
             self.assertEqual(self.gus.call("GET", path)["users"][0]["user"], user)
 
     def test_a_server_key_sees_everybody(self):
@@ -72,20 +72,73 @@ class Profiles(unittest.TestCase):
         key.call("GET", path, headers={"On-Behalf-Of": self.gus.id})
         self.assertEqual(Device(key).ask(op="call", method="GET", path=path)["status"], 200)
 
-    def test_a_direct_chat_names_the_other_user_with_its_first_message(self):
+    def seen_by(self, caller, *chats):
+        """The others whom any answer about these chats names."""
+        paths = ["/v1/chats", "/v1/friends", "/v1/blocks"]
+        for chat in chats:
+            rests = "", "/members", "/bans", "/messages?people=true"
+            paths += [f"/v1/chats/{chat}{rest}" for rest in rests]
+        answers = [caller.attempt("GET", path) for path in paths]
+        by_id = [one.name for one in self.by_id(caller)]
+        return self.named(answers, Device(caller).ask(op="sync"), by_id)
+
+    def test_a_group_shows_nobody_whom_it_has_only_asked(self):
+        gus, hal, others = self.gus, Person(self.cluster, "hal"), self.others
+        chat = gus.group(hal, *others)
+        path = f"/v1/chats/{chat}"
+        hal.call("POST", f"{path}/accept")
+        gus.post(chat, "Who are you?")
+        for caller in gus, hal:
+            self.assertEqual(self.seen_by(caller, chat), [])
+        self.assertEqual(others[0].call("GET", f"/v1/users/{gus.id}")["name"], gus.name)
+        ends = [
+            (others[0], "POST", f"{path}/decline"),
+            (others[1], "DELETE", f"{path}/members/{others[1].id}"),
+            (gus, "DELETE", f"{path}/members/{others[2].id}"),
+            (gus, "DELETE", f"{path}/members/{others[3].id}?ban=true"),
+            (gus, "PUT", f"{path}/members/{others[4].id}", {"role": "owner"}),
+            (others[4], "POST", f"{path}/decline"),
+        ]
+        for caller, *call in ends:
+            caller.call(*call)
+            self.assertEqual(self.seen_by(gus, chat), [], call)
+        others[5].call("POST", f"{path}/accept")
+        self.assertEqual(self.seen_by(hal, chat), others[5:6])
+
+    def test_a_friend_request_does_not_show_its_addressee(self):
+        for one in self.others:
+            self.gus.call("POST", "/v1/friends", {"user": one.id})
+        self.assertEqual(self.seen_by(self.gus), [])
+        (sender,) = self.others[0].call("GET", "/v1/friends")["people"]
+        self.assertEqual(sender["name"], self.gus.name)
+        self.others[0].call("POST", f"/v1/friends/{self.gus.id}/accept")
+        for one in self.others:
+            self.gus.call("PUT", f"/v1/blocks/{one.id}")
+        self.assertEqual(self.seen_by(self.gus), self.others[:1])
+
+    def test_a_chat_of_a_server_key_names_its_members(self):
+        key = server_key(self.cluster, "chats,members")
+        ids = [one.id for one in [self.gus, *self.others]]
+        chat = key.call("POST", "/v1/chats", {"kind": "group", "members": ids})["chat"]
+        self.assertEqual(self.by_id(self.gus), self.others)
+        self.assertEqual(self.named(self.gus.page(chat, "&people=true")), self.others)
+
+    def test_a_direct_chat_names_the_other_user_once_she_accepts(self):
         gus, chats = self.gus, [self.gus.direct(one) for one in self.others]
         for chat in chats:
             gus.post(chat, "Hello")
-        self.assertEqual(self.named(gus.call("GET", "/v1/chats")), self.others)
-        self.assertEqual(self.named(gus.page(chats[0], "&people=true")), self.others[:1])
-        self.assertEqual(self.by_id(gus), [])
+        self.others[0].call("POST", f"/v1/chats/{chats[0]}/decline")
+        self.assertEqual(self.seen_by(gus, *chats), [])
         for one, chat in zip(self.others, chats, strict=True):
             self.assertEqual(one.call("GET", f"/v1/users/{gus.id}")["name"], gus.name)
             one.call("POST", f"/v1/chats/{chat}/accept")
         self.assertEqual(self.by_id(gus), self.others)
+        self.assertEqual(self.named(gus.call("GET", "/v1/chats")), self.others)
 
     def test_pages_and_bans_name_former_members(self):
         gus, chat = self.gus, self.gus.group(*self.others)
+        for one in self.others:
+            one.call("POST", f"/v1/chats/{chat}/accept")
         self.assertEqual(self.by_id(gus), self.others)
         seq = gus.post(chat, "Who is in?")
         self.others[0].post(chat, op="react", seq=seq, emoji="👍", on=True)

@@ -42,13 +42,8 @@ extension MembershipMachine {
 
     /// Whether the chat must tell its members no more of the user's presence than `watch` does,
     /// because the user has not agreed to it.
-    ///
-    /// A chat that is not in the user's list counts as a chat request. The list and the chat's
-    /// message group learn of a change of members at different times, so a stranger could otherwise
-    /// add or remove the user, and write in between.
     func guardsPresence(_ index: Int, in chat: ChatID) -> Bool {
-        max(format, followedFormat).has(.presenceInRequests)
-            && (users[index].settings[chat]?.request != nil || !users[index].isListed(chat))
+        max(format, followedFormat).has(.presenceInRequests) && !hasAccepted(index, chat)
     }
 
     /// Whether the user has done something to hide their presence from the sender: a block, or the

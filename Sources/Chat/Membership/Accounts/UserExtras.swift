@@ -1,9 +1,11 @@
-internal import Base
+public import Base
 internal import MembershipWire
 
 /// The parts of a `UserState` that many accounts never use. All such accounts share one value, so
 /// these parts cost them neither memory nor time when a node starts.
-struct UserExtras: Sendable {
+public struct UserExtras: Sendable {
+    /// The most chats in `formerChats`. A further chat replaces the oldest.
+    public static let formerChatsMaximum = 100
     /// The shared value. It is an array of one element, for the array's copy-on-write.
     static let unused = [UserExtras()]
     static let unusedBytes = UserExtras().encoded()
@@ -17,6 +19,10 @@ struct UserExtras: Sendable {
     /// The chats that do not count towards the user's limits, ascending: direct chats with deleted
     /// accounts, and chat requests from such accounts.
     var exemptChats: [ChatID] = []
+    /// The group chats that the user had accepted and is no longer in, the oldest first. Their
+    /// entries and bans still name the user. A list of the unaccepted chats would not do, because a
+    /// stranger could push a chat out of it with further requests.
+    private(set) var formerChats: [ChatID] = []
     /// Values that only the user's own devices can read.
     var data = OwnData()
     /// The latest changes of which the user's devices must learn, for those that are offline.
@@ -24,11 +30,24 @@ struct UserExtras: Sendable {
     /// `privacy` and `keyPackages` are encoded by `UserState`, not by this type.
     var privacy = UserPrivacy()
     @OnHeap var keyPackages: UserKeyPackages?
+
+    public init() {}
+
+    /// Records that the user is no longer in a group chat that the user had accepted.
+    public mutating func recordDeparture(from chat: ChatID) {
+        formerChats.removeAll { $0 == chat }
+        if formerChats.count >= Self.formerChatsMaximum { formerChats.removeFirst() }
+        formerChats.append(chat)
+    }
+
+    mutating func forgetDepartures() { formerChats = [] }
 }
 
 extension UserExtras: ByteCodable {
-    func encode(into writer: inout ByteWriter) {
-        writer.write(about, status)
+    public func encode(into writer: inout ByteWriter) {
+        let former: [ChatID]? = formerChats.isEmpty ? nil : formerChats
+        writer.write(added: .formerChats, former, before: about)
+        status.encode(into: &writer)
         // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: exemptChats.isEmpty ? nil : exemptChats)
         writer.writeOptional(revoked) { $0.write($1.index, $1.at, $1.lastIssued) }
@@ -37,8 +56,12 @@ extension UserExtras: ByteCodable {
         writer.write(data, updates)
     }
 
-    init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (about, status) = try reader.readFields()
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let former: [ChatID]?
+        (former, about) = try reader.read(added: .formerChats)
+        formerChats = former ?? []
+        try reader.expect(formerChats.count <= Self.formerChatsMaximum, "number of former chats")
+        status = try Optional<UserStatus>(from: &reader)
         exemptChats = try reader.readAddition() ?? []
         try reader.expect(exemptChats.isAscending, "order of exempt chats")
         revoked = try reader.readOptional { (reader) throws(DecodeFailure) in

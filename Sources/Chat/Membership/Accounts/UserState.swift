@@ -82,7 +82,12 @@ struct UserState: Sendable {
         self.updates = UserUpdates()
         self.privacy = UserPrivacy()
         self.keyPackages = nil
+        extras[0].forgetDepartures()
     }
+
+    var formerChats: [ChatID] { extras[0].formerChats }
+
+    mutating func recordDeparture(from chat: ChatID) { extras[0].recordDeparture(from: chat) }
 
     mutating func addChat(_ chat: ChatID) {
         let index = chats.lowerBound(of: chat)

@@ -136,9 +136,7 @@ extension MembershipMachine {
             guard chats[index].extras.bans.count < GroupExtras.bansMaximum else {
                 return .refused(.limitReached)
             }
-            let isStranger: Bool =
-                format.has(.privateProfiles) && chats[index].memberIndex(of: user) == nil
-            chats[index].extras.ban(user, asStranger: isStranger, at: applied.time)
+            chats[index].extras.bans[user] = applied.time
         }
         chats[index].endInvites(of: user)
         if let member = chats[index].memberIndex(of: user) {

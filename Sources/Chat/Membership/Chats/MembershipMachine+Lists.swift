@@ -81,6 +81,8 @@ extension MembershipMachine {
         guard let index = index(of: user), users[index].isListed(chat) else { return }
         if let peer = peer(of: index, in: chat) {
             effects.append(.audienceChanged(of: user, [peer]))
+        } else if format.has(.privateProfiles), hasAccepted(index, chat), !users[index].isDeleted {
+            users[index].recordDeparture(from: chat)
         }
         if let settings = users[index].settings[chat] {
             // If the user is added again at once, devices never see the removal. They must still

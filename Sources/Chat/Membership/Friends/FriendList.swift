@@ -9,7 +9,7 @@ public struct FriendList: Sendable {
     var relations: SortedMap<UserID, FriendRelation> = SortedMap()
     /// Ascending.
     private(set) var blocked: [UserID] = []
-    /// Those of `blocked` who were neither friends nor had an open request when they were blocked.
+    /// The blocked users who, at the time of the block, were no friends and had sent no request.
     private var blockedStrangers: [UserID] = []
 
     /// A user can block any id, so the list of blocks names only these.

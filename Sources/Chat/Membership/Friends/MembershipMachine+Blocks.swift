@@ -38,10 +38,11 @@ extension MembershipMachine {
         return passOnRight(of: other, inChatWith: index, isNew: isNew, into: &effects)
     }
 
-    /// Whether the account at `index` has no friendship or request that shows `other` to its user.
-    /// A block ends those, or goes with a decline.
+    /// Whether `other` is no friend of the user at `index`, and has sent the user no request. A
+    /// block ends the friendship or goes with a decline, and the list of blocks still needs a name.
     private func isStranger(_ other: UserID, to index: Int) -> Bool {
-        users[index].friends.relations[other] == nil
+        let relation: FriendRelation? = users[index].friends.relations[other]
+        return relation != .friend && relation != .incoming
             && !users[index].settings.values.contains { $0.request?.from == other }
     }
 

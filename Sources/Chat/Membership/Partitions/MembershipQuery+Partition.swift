@@ -84,10 +84,18 @@ extension MembershipQuery {
             .privacy(.profiles(.profiles(users), for: viewer))
         case .privacy(.profiles(.people, let viewer)):
             .privacy(.profiles(.people(users), for: viewer))
+        case .privacy(.profiles(.named(let actors, _), let viewer)):
+            .privacy(.profiles(Self.named(users, withActors: Set(actors)), for: viewer))
         case .privacy(.directoryMatches(let text, _, let viewer)):
             .privacy(.directoryMatches(text, among: users, for: viewer))
         default: self
         }
+    }
+
+    private static func named(_ users: [UserID], withActors actors: Set<UserID>) -> ProfileQuery {
+        .named(
+            actors: users.filter { actors.contains($0) },
+            others: users.filter { !actors.contains($0) })
     }
 
     /// The viewer is the user who looks other users up. If the answer depends on who shares a chat

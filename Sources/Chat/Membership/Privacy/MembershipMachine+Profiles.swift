@@ -2,17 +2,40 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Which profiles a user may see.
+// Which profiles a user may see. Anybody can send a request to any id, so a request shows its
+// sender to its addressee, and never its addressee to anybody. An `index` is a user's position in
+// `users`.
 extension MembershipMachine {
     func answer(_ query: ProfileQuery, for viewer: Viewer) -> MembershipAnswer {
         switch query {
         case .account, .user, .profiles, .people: shown(answer(query.plain), to: viewer)
-        case .banned(let chat):
-            people(living(chat).map { chats[$0].extras.bannedMembers } ?? [], for: viewer)
+        case .named(let actors, let others):
+            people(actors + named(among: others, to: viewer), heldFor: viewer.user)
         case .blocked(let user):
             people(
                 index(of: user).map { users[$0].friends.blockedAcquaintances } ?? [], for: viewer)
         }
+    }
+
+    /// The users of this group whom a page about the viewer's `chats` may name.
+    private func named(among wanted: [UserID], to viewer: Viewer) -> [UserID] {
+        let pageChats: [ChatID] = viewer.chats ?? []
+        var found: [UserID] = []
+        for user in wanted.prefix(MembershipBounds.peopleMaximum) {
+            guard let index: Int = index(of: user) else { continue }
+            if user == viewer.user || isRelated(index, to: viewer)
+                || hasAccepted(index, anyOf: pageChats) || apps.isBot(user)
+                || users[index].formerChats.contains(where: pageChats.hasInOrder)
+            {
+                found.append(user)
+            }
+        }
+        return found
+    }
+
+    /// Leaves out the users of other groups.
+    private func people(_ wanted: [UserID], heldFor viewer: UserID) -> MembershipAnswer {
+        shown(answer(MembershipQuery.people(wanted)), to: Viewer(viewer))
     }
 
     /// If other groups store some of the accounts, the answer is the query to ask instead.
@@ -55,31 +78,48 @@ extension MembershipMachine {
             return true
         }
         guard let index: Int = index(of: user) else { return false }
-        guard let scope: Viewer.Scope = viewer.scope else {
-            return sharesChat(index, with: viewer, besides: nil)
+        // If the viewer's account is in another group, the query has brought its chats along.
+        let viewers: [ChatID] =
+            self.index(of: viewer.user).map { users[$0].chats } ?? viewer.chats ?? []
+        guard viewer.scope != nil else {
+            return Self.share(users[index].chats, viewers, where: { _ in true })
         }
-        // A deleted account shows nothing but its id.
-        if users[index].isDeleted || users[index].friends.relations[viewer.user] != nil {
-            return true
-        }
-        if scope == .relatedOrListed, isInDirectory(index, for: viewer.user) { return true }
-        // Anybody can open a direct chat with any id, and that notifies nobody. So the chat counts
-        // only once the user has accepted it.
-        let request: ChatID? = directChat(of: index, with: viewer.user).flatMap {
-            users[index].settings[$0]?.request == nil ? nil : $0
-        }
-        return sharesChat(index, with: viewer, besides: request)
+        return isRelated(index, to: viewer) || hasAccepted(index, anyOf: viewers)
     }
 
-    private func sharesChat(_ one: Int, with viewer: Viewer, besides ignored: ChatID?) -> Bool {
-        // If the viewer's account is in another group, the query has brought its chats along.
-        let viewers: [ChatID] = index(of: viewer.user).map { users[$0].chats } ?? viewer.chats ?? []
-        let own: [ChatID] = users[one].chats
-        let (fewer, more): ([ChatID], [ChatID]) =
-            own.count < viewers.count ? (own, viewers) : (viewers, own)
-        return fewer.contains { chat in
-            let place: Int = more.lowerBound(of: chat)
-            return chat != ignored && place < more.count && more[place] == chat
+    /// Whether the viewer may see the user without sharing a group chat.
+    private func isRelated(_ index: Int, to viewer: Viewer) -> Bool {
+        if let direct: ChatID = directChat(of: index, with: viewer.user),
+            hasAccepted(index, direct)
+        {
+            return true
         }
+        // A deleted account shows nothing but its id.
+        if users[index].isDeleted { return true }
+        let relation: FriendRelation? = users[index].friends.relations[viewer.user]
+        return relation == .friend || relation == .outgoing
+            || viewer.scope == .relatedOrListed && isInDirectory(index, for: viewer.user)
+    }
+
+    private func hasAccepted(_ index: Int, anyOf wanted: [ChatID]) -> Bool {
+        let settings: SortedMap<ChatID, ChatSettings> = users[index].settings
+        return Self.share(users[index].chats, wanted, where: { settings[$0]?.request == nil })
+    }
+
+    /// Whether two ascending lists have a common chat that `counts`.
+    private static func share(
+        _ one: [ChatID], _ other: [ChatID], where counts: (ChatID) -> Bool
+    ) -> Bool {
+        let (fewer, more): ([ChatID], [ChatID]) =
+            one.count < other.count ? (one, other) : (other, one)
+        return fewer.contains { more.hasInOrder($0) && counts($0) }
+    }
+}
+
+extension [ChatID] {
+    /// Like `contains`, for an ascending list.
+    fileprivate func hasInOrder(_ chat: ChatID) -> Bool {
+        let place: Int = lowerBound(of: chat)
+        return place < count && self[place] == chat
     }
 }

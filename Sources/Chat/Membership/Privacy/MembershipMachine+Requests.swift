@@ -4,8 +4,8 @@ internal import MembershipWire
 internal import Settings
 
 // Chat requests. A chat that a stranger begins with a user, or adds the user to, is a request until
-// the user accepts it. Until then the stranger cannot see the user's presence, and the chat does
-// not count towards the user's limit of chats.
+// the user accepts it. Until then the stranger cannot see the user's profile or presence, and the
+// chat does not count towards the user's limit of chats.
 //
 // An `index` is a user's position in `users`, and a `place` is a chat's position in `chats`.
 // `asking` says that a new chat may be a request. `send` applies a cross-partition command at once,
@@ -251,6 +251,15 @@ extension MembershipMachine {
     }
 
     // MARK: The state of a request
+
+    /// Whether the user is in the chat, and it is no chat request to the user.
+    ///
+    /// A chat that is not in the user's list counts as a chat request. The list and the chat's
+    /// message group learn of a change of members at different times, so a stranger could otherwise
+    /// add or remove the user, and ask in between.
+    func hasAccepted(_ index: Int, _ chat: ChatID) -> Bool {
+        users[index].settings[chat]?.request == nil && users[index].isListed(chat)
+    }
 
     private func requests(of sender: UserID, to index: Int) -> [ChatID] {
         users[index].settings.filter { $0.value.request?.from == sender }.map(\.key)

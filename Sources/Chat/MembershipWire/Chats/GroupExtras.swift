@@ -38,9 +38,6 @@ public struct GroupExtras: Sendable {
     public var settings = GroupSettings()
     /// When each of the banned users was banned. None of them is a member.
     public var bans = UserTimes()
-    /// Those who were not members when they were banned, ascending. It may still have users whose
-    /// bans have ended.
-    private var bannedStrangers: [UserID] = []
     /// When each silence ends. A silence forbids a member to write. Admins and owners have none,
     /// and a user who leaves the chat keeps it.
     public var silences = UserTimes()
@@ -63,23 +60,6 @@ public struct GroupExtras: Sendable {
         if bans[user] != nil { return .banned }
         // Otherwise leaving and joining again would end a silence.
         return silences[user].map { now < $0 } == true ? .silenced : nil
-    }
-
-    /// The users who were members when they were banned, the newest ban first. An admin can ban any
-    /// id, so the list of bans names only these.
-    public var bannedMembers: [UserID] {
-        let strangers: Set<UserID> = Set(bannedStrangers)
-        return bans.all.filter { !strangers.contains($0.user) }.sorted { $0.time > $1.time }
-            .map(\.user)
-    }
-
-    /// Bans a user who is not banned yet.
-    public mutating func ban(_ user: UserID, asStranger isStranger: Bool, at now: WallTime) {
-        bannedStrangers.removeAll { [bans] in bans[$0] == nil }
-        bans[user] = now
-        guard isStranger else { return }
-        let place: Int = bannedStrangers.indices.lowerBound { bannedStrangers[$0] < user }
-        bannedStrangers.insert(user, at: place)
     }
 
     public mutating func add(_ invite: Invite, by author: UserID?) {
@@ -114,17 +94,12 @@ extension GroupExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: authors.isEmpty ? nil : authors)
-        let strangers: [UserID]? = bannedStrangers.isEmpty ? nil : bannedStrangers
-        writer.write(added: .bannedStrangers, strangers, before: isRenamed)
-        writer.write(settings, bans, silences, invites, creations)
+        writer.write(isRenamed, settings, bans, silences, invites, creations)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         authors = try reader.readAddition() ?? []
-        let strangers: [UserID]?
-        (strangers, isRenamed) = try reader.read(added: .bannedStrangers)
-        bannedStrangers = strangers ?? []
-        (settings, bans, silences, invites, creations) = try reader.readFields()
+        (isRenamed, settings, bans, silences, invites, creations) = try reader.readFields()
     }
 }
 

@@ -7,19 +7,21 @@ public enum ProfileQuery: Hashable, Sendable {
     case profiles([UserID])
     /// Short profiles, without `about` and `data`.
     case people([UserID])
-    /// Short profiles of those who were members of the chat when they were banned.
-    case banned(in: ChatID)
-    /// Short profiles of those who were no strangers when the user blocked them.
+    /// Short profiles for a page about the viewer's `chats`. The `actors` have shown themselves
+    /// there, as by writing, so all of them are named. The `others` may be there without their
+    /// consent. They are named if they have accepted one of these chats, even if they have left it.
+    case named(actors: [UserID], others: [UserID])
+    /// Short profiles of the blocked users who were friends of the user, or had sent a request.
     case blocked(by: UserID)
 
-    /// The query without a viewer, whose answer hides nothing. For bans and blocks it has only ids.
+    /// The query without a viewer, whose answer hides nothing. For blocks it has only ids.
     public var plain: MembershipQuery {
         switch self {
         case .account(let name): .account(name: name)
         case .user(let user): .user(user)
         case .profiles(let users): .profiles(users)
         case .people(let users): .people(users)
-        case .banned(let chat): .privacy(.bansForKey(of: chat))
+        case .named(let actors, let others): .people(actors + others)
         case .blocked(let user): .blocked(by: user)
         }
     }
@@ -30,9 +32,10 @@ public struct Viewer: Hashable, Sendable {
     /// Whose profiles a viewer gets by their ids. Ids are small numbers, so without such a limit
     /// anybody could list all users by counting.
     public enum Scope: UInt8, Hashable, Sendable, ByteCodable {
-        /// Those who share a chat, a friendship or a friend request with the viewer.
+        /// Friends, the senders of friend requests to the viewer, and the users who have accepted
+        /// one of the viewer's chats.
         case related = 0
-        /// Also those whom the viewer may find in the directory.
+        /// Also the users whom the viewer may find in the directory.
         case relatedOrListed = 1
     }
 
@@ -42,7 +45,7 @@ public struct Viewer: Hashable, Sendable {
     /// Nil if the viewer has a name for the users, or the caller vouches for the ids.
     public var scope: Scope?
     /// The viewer's chats. They are sent along for membership groups that do not store the viewer's
-    /// account.
+    /// account. For `ProfileQuery.named`, they are only the chats of the page. Ascending.
     public var chats: [ChatID]?
 
     public init(_ user: UserID, needsSharedChat: Bool = false, scope: Scope? = nil) {
@@ -57,6 +60,23 @@ extension MembershipQuery {
     public static func people(_ users: [UserID], for user: UserID) -> MembershipQuery {
         .privacy(.profiles(.people(users), for: Viewer(user)))
     }
+
+    /// The profiles for a page about `chats`, which the viewer may read: see `ProfileQuery.named`.
+    /// A viewer without a `scope` gets all of them. The `actors` come first, because a look-up
+    /// returns a limited number of profiles. No user may be in the lists twice.
+    public static func people(
+        actors: [UserID], others: [UserID], in chats: [ChatID], for viewer: Viewer
+    ) -> MembershipQuery {
+        let first: [UserID] = Array(actors.prefix(MembershipBounds.peopleMaximum))
+        let rest: [UserID] = Array(others.prefix(MembershipBounds.peopleMaximum - first.count))
+        guard viewer.scope != nil, !rest.isEmpty else {
+            return .people(first + rest, for: viewer.user)
+        }
+        // With these chats, no group needs to be asked for the viewer's.
+        var reader: Viewer = viewer
+        reader.chats = chats.sorted()
+        return .privacy(.profiles(.named(actors: first, others: rest), for: reader))
+    }
 }
 
 extension ProfileQuery: ByteCodable {
@@ -66,7 +86,7 @@ extension ProfileQuery: ByteCodable {
         case .user(let user): writer.write(tag: 1, user)
         case .profiles(let users): writer.write(tag: 2, users)
         case .people(let users): writer.write(tag: 3, users)
-        case .banned(let chat): writer.write(tag: 4, chat)
+        case .named(let actors, let others): writer.write(tag: 4, actors, others)
         case .blocked(let user): writer.write(tag: 5, user)
         }
     }
@@ -77,7 +97,7 @@ extension ProfileQuery: ByteCodable {
         case 1: self = .user(try reader.read())
         case 2: self = .profiles(try reader.readList())
         case 3: self = .people(try reader.readList())
-        case 4: self = .banned(in: try reader.read())
+        case 4: self = .named(actors: try reader.readList(), others: try reader.readList())
         case 5: self = .blocked(by: try reader.read())
         case let tag: throw reader.unknown("query of profiles", tag: tag)
         }

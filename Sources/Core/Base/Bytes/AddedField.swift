@@ -20,8 +20,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case digestBoundary = 1
     /// In a query for profiles: whom the viewer may see by id.
     case viewerScope = 5
-    /// In a group chat: the banned users who had nothing to do with it.
-    case bannedStrangers = 6
+    /// In an account: the group chats that the user had accepted and is no longer in.
+    case formerChats = 6
     /// In an account: the blocked users who had nothing to do with it.
     case blockedStrangers = 7
 

@@ -53,10 +53,9 @@ struct ChatList: Sendable {
     }
 
     /// Builds the page, with a row for each chat of `found.heads` that fits. Also returns the users
-    /// whose profiles the caller must add to it.
-    ///
-    /// - Parameter user: the owner of the list; nil unless the caller's `Viewer` has a `scope`.
-    func page(of found: ListedChats, for user: UserID?) -> (page: Page, people: [UserID]) {
+    /// whose profiles the caller must add to it, as `ProfileQuery.named` takes them.
+    func page(of found: ListedChats) -> (page: Page, actors: [UserID], others: [UserID]) {
+        // The value says whether the user has written a message or sent a chat request.
         var people = HashTable<UserID, Bool>()
         var rows = JSONWriter(reserving: 512 * found.heads.count)
         var (count, bytes) = (0, 0)
@@ -78,14 +77,7 @@ struct ChatList: Sendable {
             var head = ConversationHead(row, last: last)
             if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
             if let sender = plain?.from { people[sender] = true }
-            // Anybody can open a direct chat with any id, and that notifies nobody. So the user who
-            // has done so gets the other's profile only with the first message.
-            if row.ord == 0, row.kind == .direct, let user, (last?.from ?? user) == user {
-                people[user] = true
-                if let sender = head.settings.requestedBy { people[sender] = true }
-            } else {
-                Self.recordPeople(in: head, &people)
-            }
+            Self.recordPeople(in: head, &people)
             head.write(into: &rows, plainLast: plain)
             count += 1
         }
@@ -97,7 +89,11 @@ struct ChatList: Sendable {
         if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
         if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
-        return (Page(rows: rows.take(), rest: page), people.sortedKeys())
+        var (actors, others): ([UserID], [UserID]) = ([], [])
+        for user in people.sortedKeys() {
+            if people[user] == true { actors.append(user) } else { others.append(user) }
+        }
+        return (Page(rows: rows.take(), rest: page), actors, others)
     }
 
     private static func recordPeople(
@@ -106,11 +102,11 @@ struct ChatList: Sendable {
         if let sender = row.settings.requestedBy { people[sender] = true }
         if let sender = row.lastMessage?.from { people[sender] = true }
         if case .message(let preview) = row.preview { people[preview.from] = true }
-        for user in row.users { people[user] = true }
+        for user in row.users where people[user] == nil { people[user] = false }
         guard let last = row.last else { return }
-        people[last.from] = true
+        people[last.from] = last.kind == .message || people[last.from] == true
         // An entry can name many users. Only the first few get a profile, to limit the page's size.
-        for user in last.users.prefix(4) { people[user] = true }
+        for user in last.users.prefix(4) where people[user] == nil { people[user] = false }
     }
 
     /// About what an entry's text adds to a row.

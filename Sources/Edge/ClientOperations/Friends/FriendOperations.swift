@@ -24,8 +24,14 @@ struct ListFriends: Operation {
     private let user: UserID
     /// The answer so far, while the membership group is asked whose presence the user may see.
     private var list: FriendsAnswer?
+    /// Whether the answer omits the profiles of the users whom the caller has only asked. Anybody
+    /// can send a friend request to any id.
+    private let hidesAsked: Bool
 
-    init(_ request: OperationRequest) { user = request.user }
+    init(_ request: OperationRequest) {
+        user = request.user
+        hidesAsked = request.viewerOfIDs.scope != nil
+    }
 
     func start() -> Step { .ask(.lookUp(.friends(of: user))) }
 
@@ -40,7 +46,9 @@ struct ListFriends: Operation {
         let all = zip(users, relations).map { user, relation in
             FriendsAnswer.Friend(user: user, relation: FriendsAnswer.Relation(relation))
         }
-        let found = FriendsAnswer(friends: all, people: profiles.map(UserProfile.init))
+        let asked: Set<UserID> = Set(all.filter { $0.relation == .outgoing }.map(\.user))
+        let named: [Profile] = hidesAsked ? profiles.filter { !asked.contains($0.user) } : profiles
+        let found = FriendsAnswer(friends: all, people: named.map(UserProfile.init))
         let friends = all.filter { $0.relation == .friend }.map(\.user)
         guard !friends.isEmpty else { return .showFriends(found) }
         list = found

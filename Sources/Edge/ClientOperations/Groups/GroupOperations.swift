@@ -224,18 +224,17 @@ struct ListBans: Operation {
     /// The most profiles in the answer.
     private static let peopleMaximum = 1_000
     private let query: PrivacyQuery
+    private let chat: ChatID
     private let viewer: Viewer
-    /// The query for the profiles, if the membership group must choose whom to name.
-    private let formerMembers: ProfileQuery?
     /// The answer so far, while the profiles of the banned users are looked up.
     private var list: BansAnswer?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let chat: ChatID = try request.id()
+        self.chat = chat
         let isByKey = request.managesChats(with: .read) || request.managesChats(with: .members)
         query = isByKey ? .bansForKey(of: chat) : .bans(of: chat, for: request.user)
-        viewer = request.viewer
-        formerMembers = request.viewerOfIDs.scope == nil ? nil : .banned(in: chat)
+        viewer = request.viewerOfIDs
     }
 
     func start() -> Step { .ask(.lookUp(.privacy(query))) }
@@ -248,10 +247,13 @@ struct ListBans: Operation {
         guard case .found(.bans(let found)) = answer else { return nil }
         let bans = found.all.map(BansAnswer.Ban.init(user:time:)).sorted { $0.time > $1.time }
         list = BansAnswer(bans: bans)
-        // An admin can ban any id. That must not reveal a profile that the admin could not look up.
-        let named: ProfileQuery =
-            formerMembers ?? .people(bans.prefix(Self.peopleMaximum).map(\.user))
-        return .ask(.lookUp(.privacy(.profiles(named, for: viewer))))
+        // An admin can ban any id. That must not reveal the profile of a user who has never agreed
+        // to be in the chat.
+        let banned: [UserID] = bans.prefix(Self.peopleMaximum).map(\.user)
+        guard viewer.scope != nil else {
+            return .ask(.lookUp(.privacy(.profiles(.people(banned), for: viewer))))
+        }
+        return .ask(.lookUp(.people(actors: [], others: banned, in: [chat], for: viewer)))
     }
 }
 

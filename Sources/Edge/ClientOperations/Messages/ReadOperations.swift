@@ -85,9 +85,8 @@ struct ListChats: Operation {
     static let contract = Contract(
         "listChats", query: ["cursor?": .cursor, "limit?": .limit],
         answers: [200: .conversationPage])
-    private let user: UserID
-    /// Whether the caller gets a stranger's profile by id only through a relation.
-    private let hasScope: Bool
+    private let viewer: Viewer
+    private var user: UserID { viewer.user }
     private var list: ChatList
     /// Whether the client's cursor was too old, so that the list starts over and tells the client
     /// to load everything anew.
@@ -104,8 +103,7 @@ struct ListChats: Operation {
     }
 
     init(of viewer: Viewer, _ list: ChatList) {
-        user = viewer.user
-        hasScope = viewer.scope != nil
+        self.viewer = viewer
         self.list = list
     }
 
@@ -119,17 +117,20 @@ struct ListChats: Operation {
             isReset = true
             return start()
         }
-        var (page, people) = list.page(of: found, for: hasScope ? user : nil)
+        let (built, actors, others) = list.page(of: found)
+        var page: ChatList.Page = built
         page.rest.isReset = isReset
         let accepted = found.heads.indices.filter { row in
             guard let settings = found.settings[found.heads[row].chat] else { return false }
             return found.heads[row].hasLostAcceptance(settings)
         }.map { found.heads[$0] }
-        guard !people.isEmpty else {
+        guard !actors.isEmpty || !others.isEmpty else {
             return Step.end(.page(page.encoded(people: []))).accepting(accepted, for: user)
         }
         self.page = page
-        return Step.ask(.lookUp(.people(people, for: user))).accepting(accepted, for: user)
+        let query: MembershipQuery = .people(
+            actors: actors, others: others, in: found.heads.map(\.chat), for: viewer)
+        return Step.ask(.lookUp(query)).accepting(accepted, for: user)
     }
 }
 
@@ -156,8 +157,7 @@ struct ReadPage: Operation {
     /// Whether the page comes with the profiles of its users, which is the only way to a former
     /// member's name. It costs a look-up, so only a confined caller gets them without asking.
     private let namesUsers: Bool
-    /// Whether the caller gets a stranger's profile by id only through a relation.
-    private let hasScope: Bool
+    private let viewer: Viewer
     /// The finished page, while the profiles of its users are looked up.
     private var unnamed: (page: EntryPage, entries: [EncodedEntry])?
 
@@ -184,7 +184,7 @@ struct ReadPage: Operation {
         let user: UserID = viewer.user
         self.chat = chat
         namesUsers = wantsPeople || viewer.needsSharedChat
-        hasScope = viewer.scope != nil
+        self.viewer = viewer
         reader = ChatReader(user: user)
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
         query =
@@ -234,19 +234,19 @@ struct ReadPage: Operation {
         let page = EntryPage(entries: [], head: head)
         guard namesUsers, !entries.isEmpty else { return end(with: page, entries) }
         unnamed = (page, entries)
-        return .ask(.lookUp(.people(users(in: entries), for: user)))
+        return .ask(.lookUp(people(in: entries)))
     }
 
-    /// The authors come first, because a look-up returns a limited number of profiles. Mentions do
-    /// not count: a message can mention any id, which would reveal everybody's name. Neither do
-    /// those with whom a chat was opened, until it has a message: see `ChatList.page`.
-    private func users(in entries: [EncodedEntry]) -> [UserID] {
-        let authors: Set<UserID> = Set(entries.map(\.from))
-        let namesFirst: Bool = !hasScope || entries.contains { $0.kind == .message }
-        let others: [UserID] = entries.filter { namesFirst || $0.seq.rawValue > 1 }
-            .flatMap(\.otherUsers)
-        let all: [UserID] = authors.sorted() + Set(others).subtracting(authors).sorted()
-        return Array(all.prefix(MembershipBounds.peopleMaximum))
+    /// The query for the profiles of the entries' users. Mentions do not count: a message can
+    /// mention any id.
+    private func people(in entries: [EncodedEntry]) -> MembershipQuery {
+        var (actors, others): (Set<UserID>, Set<UserID>) = ([], [])
+        for entry in entries { entry.addUsers(toActors: &actors, others: &others) }
+        // The authors come first, because a look-up returns a limited number of profiles.
+        let authors: Set<UserID> = actors.intersection(entries.map(\.from))
+        return .people(
+            actors: authors.sorted() + actors.subtracting(authors).sorted(),
+            others: others.subtracting(actors).sorted(), in: [chat], for: viewer)
     }
 
     private func end(with page: EntryPage, _ entries: [EncodedEntry]) -> Step {
@@ -318,15 +318,19 @@ extension Step {
 }
 
 extension EncodedEntry {
-    /// Who has joined, left, got a role, reacted, replied or moderated, by this entry.
-    fileprivate var otherUsers: [UserID] {
-        guard plainText == nil, plainReply == nil else { return [] }
+    /// Adds the entry's users as `ProfileQuery.named` takes them. The author of an entry other than
+    /// a message is no actor, because a user who declines a chat request is the author of a
+    /// `leave`.
+    fileprivate func addUsers(toActors actors: inout Set<UserID>, others: inout Set<UserID>) {
+        if kind == .message { actors.insert(from) } else { others.insert(from) }
+        guard plainText == nil, plainReply == nil else { return }
         let entry: ChatEntry = decoded
-        var users: [UserID] = entry.users
-        for case .reactions(let reactions) in entry.details { users += reactions.flatMap(\.users) }
-        for case .replies(let replies) in entry.details { users += replies.users }
-        for case .by(let moderator) in entry.details { users.append(moderator) }
-        return users
+        others.formUnion(entry.users)
+        for case .reactions(let reactions) in entry.details {
+            actors.formUnion(reactions.flatMap(\.users))
+        }
+        for case .replies(let replies) in entry.details { actors.formUnion(replies.users) }
+        for case .by(let moderator) in entry.details { actors.insert(moderator) }
     }
 
     fileprivate var hasUnreadReplies: Bool {

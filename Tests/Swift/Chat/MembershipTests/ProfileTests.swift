@@ -27,6 +27,15 @@ struct ProfileTests {
         try named(.profiles((1...5).map { UserID($0) }), for: Viewer(user, scope: scope))
     }
 
+    /// The users whom Gus finds on a page about chat 1 that names all users.
+    private func onPage(actors: [UserID] = []) throws -> [UInt64] {
+        var viewer: Viewer = Viewer(gus, scope: .related)
+        viewer.chats = [ChatID(1)]
+        let all: [UserID] = (1...5).map { UserID($0) }
+        return try named(
+            .named(actors: actors, others: all.filter { !actors.contains($0) }), for: viewer)
+    }
+
     @Test("a direct chat shows the one who has opened it, and the other once she accepts")
     mutating func direct() throws {
         #expect(try counted(by: gus) == [1])
@@ -38,14 +47,24 @@ struct ProfileTests {
         #expect(try counted(by: gus) == [1, 2])
     }
 
-    @Test("a group chat and a friend request show both sides while they last")
-    mutating func relations() throws {
-        try registry.askGroup(by: 1, [2])
-        _ = try registry.change(1, .requestFriend(UserID(3)))
-        #expect(try counted(by: gus) == [1, 2, 3] && counted(by: UserID(3)) == [1, 3])
+    @Test("a group chat shows a member to the others once she accepts, and while she stays")
+    mutating func group() throws {
+        try registry.askGroup(by: 1, [2, 3])
+        try registry.privacy(.accept(ChatID(1), by: UserID(3)))
+        #expect(try counted(by: gus) == [1, 3] && counted(by: UserID(3)) == [1, 3])
+        #expect(try counted(by: anna) == [1, 2, 3])
+        try registry.privacy(.accept(ChatID(1), by: anna))
+        #expect(try counted(by: gus) == [1, 2, 3])
         _ = try registry.group(.removeMember(anna), by: 1)
-        _ = try registry.change(1, .removeFriend(UserID(3)))
-        #expect(try counted(by: gus) == [1])
+        #expect(try counted(by: gus) == [1, 3])
+    }
+
+    @Test("a friend request shows only its sender")
+    mutating func friendRequest() throws {
+        _ = try registry.change(1, .requestFriend(anna))
+        #expect(try counted(by: gus) == [1] && counted(by: anna) == [1, 2])
+        _ = try registry.change(2, .acceptFriend(gus))
+        #expect(try counted(by: gus) == [1, 2])
     }
 
     @Test("the directory shows those whom a search would find")
@@ -55,23 +74,35 @@ struct ProfileTests {
         #expect(try counted(by: gus, .relatedOrListed) == [1, 4, 5])
     }
 
-    @Test("bans name those who were members")
-    mutating func bans() throws {
-        try registry.askGroup(by: 1, [2])
+    @Test("a page names its actors, and the users who had accepted the chat")
+    mutating func page() throws {
+        try registry.askGroup(by: 1, [2, 3, 4, 5])
+        try registry.privacy(.accept(ChatID(1), by: anna))
+        #expect(try onPage() == [1, 2])
         for user in [anna, UserID(3)] { _ = try registry.group(.ban(user), by: 1) }
-        #expect(try named(.banned(in: ChatID(1)), for: Viewer(gus)) == [2])
-        #expect(try counted(by: gus) == [1])
-        _ = try registry.group(.unban(anna), by: 1)
-        try registry.askToJoin(3, by: 1)
-        for user in [anna, UserID(3)] { _ = try registry.group(.ban(user), by: 1) }
-        #expect(try named(.banned(in: ChatID(1)), for: Viewer(gus)) == [3])
+        try registry.privacy(.decline(ChatID(1), by: UserID(4)))
+        #expect(try onPage() == [1, 2] && counted(by: gus) == [1])
+        #expect(try onPage(actors: [UserID(5)]) == [5, 1, 2])
     }
 
-    @Test("blocks name those who were friends or had an open request")
+    @Test("an account remembers only its latest former chats")
+    mutating func formerChats() throws {
+        for number in 1...UInt64(UserExtras.formerChatsMaximum + 1) {
+            if number > 1 { #expect(try onPage() == [1, 2]) }
+            let chat: ChatID = ChatID(number)
+            try registry.askGroup(by: 1, [2])
+            try registry.privacy(.accept(chat, by: anna))
+            _ = try registry.apply(.removeMember(actor: anna, chat: chat, user: anna))
+        }
+        #expect(try onPage() == [1])
+    }
+
+    @Test("blocks name former friends, and the senders of requests")
     mutating func blocks() throws {
         try registry.makeFriends(1, 2)
         try registry.askGroup(by: 3, [1])
         try registry.askDirect(1, 4)
+        _ = try registry.change(1, .requestFriend(UserID(5)))
         for user: UInt64 in 2...5 { _ = try registry.change(1, .block(UserID(user))) }
         #expect(try named(.blocked(by: gus), for: Viewer(gus)) == [2, 3])
         _ = try registry.change(1, .unblock(UserID(5)))

@@ -207,7 +207,9 @@ struct Rig {
             heads: Array(rows.prefix(wanted.limit)), isDone: rows.count <= wanted.limit)
         found.missing = missing
         answer(.list(found))
-        if case .lookUp(.privacy(.profiles(.people, _)))? = asked.last?.question {
+        if case .lookUp(.privacy(.profiles(let query, _)))? = asked.last?.question,
+            case .people = query.plain
+        {
             let request = asked.removeLast().request
             act { $0.answered(request, .found(.profiles([])), at: $1, into: &$2) }
         }

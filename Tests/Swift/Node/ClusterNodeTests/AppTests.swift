@@ -112,7 +112,8 @@ struct AppTests {
             let statuses = try [anna, weak, key, key].map { try cluster.status(call, body, by: $0) }
             #expect(statuses == [403, 403, 201, 200])
         }
-        try cluster.perform("POST /v1/friends", #"{"user":"4"}"#, by: anna)
+        let request = #"{"user":"\#(anna.user.digits)"}"#
+        try cluster.perform("POST /v1/friends", request, by: key.acting(for: UserID(4)))
         for (caller, external) in [(anna, nil), (weak, nil), (key, "a")] as [(Person, String?)] {
             #expect(
                 try cluster.perform("GET /v1/users/4", by: caller)["external"]?.string == external)

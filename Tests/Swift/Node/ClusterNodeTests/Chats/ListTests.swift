@@ -36,6 +36,7 @@ struct ListTests {
         {
             try cluster.perform("PUT /v1/chats/\(chat.digits)/settings", body, by: ben)
         }
+        try cluster.perform("POST /v1/chats/\(chats[4].digits)/accept", by: cleo)
         let page: ConversationPage = try cluster.get(.chats(cursor: nil, limit: 2), by: ben, at: 3)
         #expect(page.chats.map(\.users) == [[anna.user], [anna.user, cleo.user]])
         #expect(

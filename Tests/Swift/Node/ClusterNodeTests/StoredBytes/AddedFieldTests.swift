@@ -73,9 +73,9 @@ struct AddedFieldTests {
         static func == (left: Self, right: Self) -> Bool { left.encoded() == right.encoded() }
     }
 
-    private static var bannedStranger: Stored<GroupExtras> {
-        var extras = GroupExtras()
-        extras.ban(UserID(2), asStranger: true, at: WallTime(milliseconds: 3))
+    private static var formerChat: Stored<UserExtras> {
+        var extras = UserExtras()
+        extras.recordDeparture(from: ChatID(2))
         return Stored(extras)
     }
 
@@ -94,7 +94,7 @@ struct AddedFieldTests {
         case .example: (Example(), .eighth)
         case .digestBoundary: (UpgradedChat(), .eighth)
         case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
-        case .bannedStrangers: (bannedStranger, .eighth)
+        case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)
         }
     }
