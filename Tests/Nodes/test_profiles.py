@@ -9,12 +9,13 @@ from harness.people import Device, Person, server_key
 GATEWAY = {"messagesPerSecond": 0}
 
 
-class Profiles(unittest.TestCase):
+class Check(unittest.TestCase):
     is_split = False
+    reach = "everybody"
 
     @classmethod
     def setUpClass(cls):
-        accounts = {"passwordHashCost": 1, "openRegistration": True}
+        accounts = {"passwordHashCost": 1, "openRegistration": True, "reach": cls.reach}
         cluster = nodes.Cluster(1, shards=1, accounts=accounts, gateway=GATEWAY)
         cls.cluster = cls.enterClassContext(cluster)
         cls.cluster.start()
@@ -37,6 +38,18 @@ class Profiles(unittest.TestCase):
         self.assertEqual(self.named(singles), named)
         return named
 
+    def seen_by(self, caller, *chats):
+        """The others whom any answer about these chats names."""
+        paths = ["/v1/chats", "/v1/friends", "/v1/blocks"]
+        for chat in chats:
+            rests = "", "/members", "/bans", "/messages?people=true"
+            paths += [f"/v1/chats/{chat}{rest}" for rest in rests]
+        answers = [caller.attempt("GET", path) for path in paths]
+        by_id = [one.name for one in self.by_id(caller)]
+        return self.named(answers, Device(caller).ask(op="sync"), by_id)
+
+
+class Profiles(Check):
     def test_what_notifies_nobody_names_nobody(self):
         gus, ids = self.gus, [one.id for one in self.others]
         group = gus.group()
@@ -71,16 +84,6 @@ class Profiles(unittest.TestCase):
         path = f"/v1/users/{self.others[0].id}"
         key.call("GET", path, headers={"On-Behalf-Of": self.gus.id})
         self.assertEqual(Device(key).ask(op="call", method="GET", path=path)["status"], 200)
-
-    def seen_by(self, caller, *chats):
-        """The others whom any answer about these chats names."""
-        paths = ["/v1/chats", "/v1/friends", "/v1/blocks"]
-        for chat in chats:
-            rests = "", "/members", "/bans", "/messages?people=true"
-            paths += [f"/v1/chats/{chat}{rest}" for rest in rests]
-        answers = [caller.attempt("GET", path) for path in paths]
-        by_id = [one.name for one in self.by_id(caller)]
-        return self.named(answers, Device(caller).ask(op="sync"), by_id)
 
     def test_a_group_shows_nobody_whom_it_has_only_asked(self):
         gus, hal, others = self.gus, Person(self.cluster, "hal"), self.others
@@ -161,6 +164,35 @@ class Profiles(unittest.TestCase):
 
 
 class ProfilesAfterASplit(Profiles):
+    is_split = True
+
+
+class Channels(Check):
+    reach = "shared_chat"
+
+    def test_a_channel_shows_its_members_only_its_admins(self):
+        gus, (admin, leaver, *rest) = self.gus, self.others
+        key = server_key(self.cluster, "chats,members")
+        ids = [one.id for one in [gus, *self.others]]
+        chat = key.call("POST", "/v1/chats", {"kind": "group", "members": ids})["chat"]
+        path = f"/v1/chats/{chat}"
+        self.assertEqual(self.seen_by(gus, chat), self.others)
+        key.call("PUT", f"{path}/members/{admin.id}", {"role": "admin"})
+        key.call("PATCH", path, {"post": "admins"})
+        seq = admin.post(chat, "Open on Sunday")
+        leaver.call("DELETE", f"{path}/members/{leaver.id}")
+        for one in rest:
+            one.post(chat, op="react", seq=seq, emoji="👍", on=True)
+        self.assertEqual(self.seen_by(gus, chat), [admin])
+        self.assertEqual(self.by_id(gus), [admin])
+        by_name = [gus.call("GET", f"/v1/users?name={one.name}") for one in self.others]
+        self.assertEqual(self.named(by_name), [admin])
+        self.assertEqual(self.seen_by(admin, chat), self.others)
+        key.call("PATCH", path, {"post": "all"})
+        self.assertEqual(self.by_id(gus), [admin, *rest])
+
+
+class ChannelsAfterASplit(Channels):
     is_split = True
 
 

@@ -65,6 +65,9 @@ struct ChatRecord: Sendable {
 
     var isSealed: Bool { storedExtras?.read { $0.settings.isSealed } == true }
 
+    /// Whether only admins may post.
+    var isChannel: Bool { storedExtras?.read { $0.settings.posting == .admins } == true }
+
     /// The version of the chat's latest change.
     var version: UInt64 { UInt64(delivered.count + pending.count) }
 

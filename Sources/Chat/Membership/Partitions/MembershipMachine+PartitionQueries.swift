@@ -18,7 +18,13 @@ extension MembershipMachine {
         case .fullList(let lists): .partition(firstFullList(among: lists))
         case .deleted(let wanted):
             .users(wanted.filter { user in index(of: user).map { users[$0].isDeleted } == true })
+        case .openChats(let wanted, let user): .partition(answer(openChatsAmong: wanted, to: user))
         }
+    }
+
+    private func answer(openChatsAmong wanted: [ChatID], to user: UserID) -> PartitionAnswer {
+        let (open, admins): ([ChatID], [UserID]) = openChats(among: wanted, to: user)
+        return .openChats(open, admins: admins)
     }
 
     /// Consequences are the work that a command has started: cross-partition commands, and changes

@@ -36,6 +36,7 @@ extension MembershipQuery {
             .partitions((users + chats).map { PartitionID.inAccounts(key: $0) })
         case .app(.externalIDs(let users, let chats)):
             .partitions(users.map(PartitionID.inAccounts) + chats.map(PartitionID.inAccounts))
+        case .partition(.openChats(let chats, _)): .partitions(chats.map(PartitionID.inAccounts))
         case .app(.keys), .app(.accounts), .app(.matchingAccounts): .all
         case .awaitRevocations(.partition(let partition)): .one(partition)
         case .awaitRevocations(.allPartitions): .all
@@ -98,31 +99,44 @@ extension MembershipQuery {
             others: users.filter { !actors.contains($0) })
     }
 
-    /// The viewer is the user who looks other users up. If the answer depends on who shares a chat
-    /// with the viewer, the caller must first read the viewer's chats, and add them by
-    /// `with(viewersChats:)`. This is the viewer in that case, and otherwise nil.
-    public var viewerWithoutChats: UserID? {
+    /// The user who looks other users up; nil unless the answer depends on who that is.
+    public var viewer: Viewer? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),
             .privacy(.directoryByWords(_, _, let viewer)):
-            (viewer.needsSharedChat || viewer.scope != nil) && viewer.chats == nil
-                ? viewer.user : nil
+            viewer
         default: nil
         }
     }
 
-    public func with(viewersChats chats: [ChatID]) -> MembershipQuery {
+    /// If the answer depends on who shares a chat with the viewer, the groups of the wanted users
+    /// must be told of the viewer's chats. This is the next query that the caller must ask for
+    /// that, or nil. `with(_:)` takes its answer.
+    public var queryAboutViewer: MembershipQuery? {
+        guard let viewer: Viewer = viewer, viewer.needsSharedChat || viewer.scope != nil else {
+            return nil
+        }
+        guard let chats: [ChatID] = viewer.chats else { return .partition(.chats(of: viewer.user)) }
+        return viewer.scope == .confined
+            ? .partition(.openChats(among: chats, to: viewer.user)) : nil
+    }
+
+    /// This query, with the answer to `queryAboutViewer`. Nil if that is another kind of answer.
+    public func with(_ answer: MembershipAnswer) -> MembershipQuery? {
+        guard var known: Viewer = viewer else { return nil }
+        switch answer {
+        case .partition(.chats(let chats)): known.chats = chats
+        case .partition(.openChats(let open, let admins)):
+            known = known.narrowed(to: open, admins: admins)
+        default: return nil
+        }
         switch self {
-        case .privacy(.profiles(let query, var viewer)):
-            viewer.chats = chats
-            return .privacy(.profiles(query, for: viewer))
-        case .privacy(.directoryMatches(let text, let users, var viewer)):
-            viewer.chats = chats
-            return .privacy(.directoryMatches(text, among: users, for: viewer))
-        case .privacy(.directoryByWords(let text, let position, var viewer)):
-            viewer.chats = chats
-            return .privacy(.directoryByWords(text, position: position, for: viewer))
-        default: return self
+        case .privacy(.profiles(let query, _)): return .privacy(.profiles(query, for: known))
+        case .privacy(.directoryMatches(let text, let users, _)):
+            return .privacy(.directoryMatches(text, among: users, for: known))
+        case .privacy(.directoryByWords(let text, let position, _)):
+            return .privacy(.directoryByWords(text, position: position, for: known))
+        default: return nil
         }
     }
 
@@ -215,6 +229,9 @@ extension MembershipAnswer {
         case .app(.keys(let one)):
             guard case .app(.keys(let more)) = other else { return nil }
             return .app(.keys((one + more).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
+        case .partition(.openChats(let chats, let admins)):
+            guard case .partition(.openChats(let more, let others)) = other else { return nil }
+            return .partition(.openChats(chats + more, admins: admins + others))
         // Only one group gives these answers, or the first group's is enough.
         case .app(.key), .app(.reports), .app(.audit), .account, .chats, .chat, .image, .invites,
             .preview, .outbox, .counts, .refused, .chatList, .revocations, .lastRevocations,

@@ -17,13 +17,40 @@ extension MembershipMachine {
         }
     }
 
+    /// Takes a confined viewer's channels out of its chats. With several membership groups, the
+    /// caller has done that already.
+    func narrowed(_ viewer: Viewer) -> Viewer {
+        guard viewer.scope == .confined else { return viewer }
+        let all: [ChatID] = viewer.chats ?? index(of: viewer.user).map { users[$0].chats } ?? []
+        let (open, admins): ([ChatID], [UserID]) = openChats(among: all, to: viewer.user)
+        return viewer.narrowed(to: open, admins: admins)
+    }
+
+    /// The chats of this group that show all their members to a confined user, and the admins and
+    /// owners of the others. A shop's channel would otherwise list all its customers.
+    func openChats(among wanted: [ChatID], to user: UserID) -> (open: [ChatID], admins: [UserID]) {
+        var (open, admins): ([ChatID], Set<UserID>) = ([], [])
+        for chat in wanted {
+            guard let place: Int = index(of: chat) else { continue }
+            let role: ChatRole = chats[place].role(of: user) ?? .member
+            guard chats[place].isChannel, role == .member else {
+                open.append(chat)
+                continue
+            }
+            for member in chats[place].members where member.role != .member {
+                admins.insert(member.user)
+            }
+        }
+        return (open, Array(admins.sorted().prefix(MembershipBounds.peopleMaximum)))
+    }
+
     /// The users of this group whom a page about the viewer's `chats` may name.
     private func named(among wanted: [UserID], to viewer: Viewer) -> [UserID] {
         let pageChats: [ChatID] = viewer.chats ?? []
         var found: [UserID] = []
         for user in wanted.prefix(MembershipBounds.peopleMaximum) {
             guard let index: Int = index(of: user) else { continue }
-            if user == viewer.user || isRelated(index, to: viewer)
+            if user == viewer.user || isRelated(index, to: viewer) || viewer.hasAsAdmin(user)
                 || hasAccepted(index, anyOf: pageChats) || apps.isBot(user)
                 || users[index].formerChats.contains(where: pageChats.hasInOrder)
             {
@@ -78,6 +105,10 @@ extension MembershipMachine {
             return true
         }
         guard let index: Int = index(of: user) else { return false }
+        if case .narrowed? = viewer.scope {
+            return Self.share(users[index].chats, viewer.chats ?? [], where: { _ in true })
+                || viewer.hasAsAdmin(user)
+        }
         // If the viewer's account is in another group, the query has brought its chats along.
         let viewers: [ChatID] =
             self.index(of: viewer.user).map { users[$0].chats } ?? viewer.chats ?? []
@@ -113,6 +144,14 @@ extension MembershipMachine {
         let (fewer, more): ([ChatID], [ChatID]) =
             one.count < other.count ? (one, other) : (other, one)
         return fewer.contains { more.hasInOrder($0) && counts($0) }
+    }
+}
+
+extension Viewer {
+    /// Whether the user is an admin of a channel that hides its other members from this viewer.
+    fileprivate func hasAsAdmin(_ user: UserID) -> Bool {
+        guard case .narrowed(let admins)? = scope else { return false }
+        return admins.contains(user)
     }
 }
 

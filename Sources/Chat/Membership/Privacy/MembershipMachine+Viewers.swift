@@ -14,13 +14,13 @@ extension MembershipMachine {
         // it is.
         case .profiles(.account(let name), _) where EmailAddress(name) != nil:
             return .refused(.notFound)
-        case .profiles(let query, let viewer): return answer(query, for: viewer)
+        case .profiles(let query, let viewer): return answer(query, for: narrowed(viewer))
         // Nodes no longer send this query. `directoryByWords` has replaced it.
         case .directory: return .refused(.undecodable)
         case .directoryByWords(let text, let position, let viewer):
-            return directory(text, from: position, for: viewer)
+            return directory(text, from: position, for: narrowed(viewer))
         case .directoryMatches(let text, let wanted, let viewer):
-            return .users(directoryMatches(text, among: wanted, for: viewer))
+            return .users(directoryMatches(text, among: wanted, for: narrowed(viewer)))
         case .contacts(let user): return .users(index(of: user).map(contacts(of:)) ?? [])
         case .friendRequest(let sender, let user):
             let relation = index(of: user).flatMap { users[$0].friends.relations[sender] }

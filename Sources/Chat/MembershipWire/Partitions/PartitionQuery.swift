@@ -23,6 +23,9 @@ public enum PartitionQuery: Hashable, Sendable {
     case fullList(among: [LimitedList])
     /// Asks which of these accounts are deleted.
     case deleted(among: [UserID])
+    /// Asks which of these chats show all their members to a confined user, and for the admins of
+    /// the others: see `Viewer.Scope.confined`. It needs `Feature.privateProfiles`.
+    case openChats(among: [ChatID], to: UserID)
 }
 
 public enum PartitionAnswer: Hashable, Sendable {
@@ -39,6 +42,7 @@ public enum PartitionAnswer: Hashable, Sendable {
     /// `users` are the accounts that count towards the list's limit. The list is nil if none is
     /// full.
     case fullList(LimitedList?, users: [UserID])
+    case openChats([ChatID], admins: [UserID])
 }
 
 extension PartitionQuery: ByteCodable {
@@ -54,6 +58,7 @@ extension PartitionQuery: ByteCodable {
         case .subject(let user, let key): writer.write(tag: 6, user, key)
         case .fullList(let lists): writer.write(tag: 7, lists)
         case .deleted(let users): writer.write(tag: 8, users)
+        case .openChats(let chats, let user): writer.write(tag: 9, chats, user)
         }
     }
 
@@ -68,6 +73,7 @@ extension PartitionQuery: ByteCodable {
         case 6: self = try reader.readCase(Self.subject)
         case 7: self = .fullList(among: try reader.readList())
         case 8: self = .deleted(among: try reader.readList())
+        case 9: self = .openChats(among: try reader.readList(), to: try reader.read())
         case let tag: throw reader.unknown("query of partitions", tag: tag)
         }
     }
@@ -83,6 +89,7 @@ extension PartitionAnswer: ByteCodable {
         case .chats(let chats): writer.write(tag: 4, chats)
         case .group(let chat): writer.write(tag: 5, chat)
         case .fullList(let list, let users): writer.write(tag: 6, list, users)
+        case .openChats(let chats, let admins): writer.write(tag: 7, chats, admins)
         }
     }
 
@@ -95,6 +102,7 @@ extension PartitionAnswer: ByteCodable {
         case 4: self = .chats(try reader.readList())
         case 5: self = .group(try reader.readOptional())
         case 6: self = try reader.readCase(Self.fullList)
+        case 7: self = .openChats(try reader.readList(), admins: try reader.readList())
         case let tag: throw reader.unknown("answer of partitions", tag: tag)
         }
     }

@@ -31,12 +31,18 @@ public enum ProfileQuery: Hashable, Sendable {
 public struct Viewer: Hashable, Sendable {
     /// Whose profiles a viewer gets by their ids. Ids are small numbers, so without such a limit
     /// anybody could list all users by counting.
-    public enum Scope: UInt8, Hashable, Sendable, ByteCodable {
+    public enum Scope: Hashable, Sendable {
         /// Friends, the senders of friend requests to the viewer, and the users who have accepted
         /// one of the viewer's chats.
-        case related = 0
+        case related
         /// Also the users whom the viewer may find in the directory.
-        case relatedOrListed = 1
+        case relatedOrListed
+        /// For a viewer with `needsSharedChat`: the members of the viewer's chats. But a channel, a
+        /// group chat in which only admins post, shows only its admins to an ordinary member.
+        case confined
+        /// What `confined` becomes once the chats' groups have been asked: the viewer's `chats` no
+        /// longer have those channels, and these are their admins, ascending.
+        case narrowed(admins: [UserID])
     }
 
     public var user: UserID
@@ -52,6 +58,15 @@ public struct Viewer: Hashable, Sendable {
         self.user = user
         self.needsSharedChat = needsSharedChat
         self.scope = scope
+    }
+
+    /// This viewer after the answer to `PartitionQuery.openChats`.
+    public func narrowed(to open: [ChatID], admins: [UserID]) -> Viewer {
+        var viewer: Viewer = self
+        viewer.chats = open.sorted()
+        viewer.scope = .narrowed(
+            admins: Array(Set(admins).sorted().prefix(MembershipBounds.peopleMaximum)))
+        return viewer
     }
 }
 
@@ -100,6 +115,27 @@ extension ProfileQuery: ByteCodable {
         case 4: self = .named(actors: try reader.readList(), others: try reader.readList())
         case 5: self = .blocked(by: try reader.read())
         case let tag: throw reader.unknown("query of profiles", tag: tag)
+        }
+    }
+}
+
+extension Viewer.Scope: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .related: writer.write(tag: 0)
+        case .relatedOrListed: writer.write(tag: 1)
+        case .confined: writer.write(tag: 2)
+        case .narrowed(let admins): writer.write(tag: 3, admins)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .related
+        case 1: self = .relatedOrListed
+        case 2: self = .confined
+        case 3: self = .narrowed(admins: try reader.readList())
+        case let tag: throw reader.unknown("scope of a viewer", tag: tag)
         }
     }
 }

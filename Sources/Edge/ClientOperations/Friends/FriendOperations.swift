@@ -144,7 +144,7 @@ struct ListBlocks: Operation {
 
     init(_ request: OperationRequest) {
         user = request.user
-        namesUsers = request.viewerOfIDs.scope != nil
+        namesUsers = request.viewerOfIDs.scope != nil && !request.isConfined
     }
 
     func start() -> Step { .ask(.lookUp(.blocked(by: user))) }

@@ -53,7 +53,8 @@ struct ClaimKeyPackages: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(ClaimKeysRequest.self)
         claim = KeyPackageClaim(
-            by: request.viewer, on: request.identity.device, of: body.users,
+            by: Viewer(request.user, needsSharedChat: request.isConfined),
+            on: request.identity.device, of: body.users,
             needsConsent: request.asksForConsent, suite: body.suite)
     }
 

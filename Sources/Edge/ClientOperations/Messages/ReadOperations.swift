@@ -243,7 +243,9 @@ struct ReadPage: Operation {
         var (actors, others): (Set<UserID>, Set<UserID>) = ([], [])
         for entry in entries { entry.addUsers(toActors: &actors, others: &others) }
         // The authors come first, because a look-up returns a limited number of profiles.
-        let authors: Set<UserID> = actors.intersection(entries.map(\.from))
+        let authors: Set<UserID> = Set(entries.lazy.filter { $0.kind == .message }.map(\.from))
+        // A channel's ordinary members can react, and a confined reader must not see them.
+        if viewer.needsSharedChat { (actors, others) = (authors, others.union(actors)) }
         return .people(
             actors: authors.sorted() + actors.subtracting(authors).sorted(),
             others: others.subtracting(actors).sorted(), in: [chat], for: viewer)

@@ -10,7 +10,7 @@ extension OperationRequest {
     var isConfined: Bool { reach == .sharedChat && identity.epoch != nil }
 
     /// The caller, for a query whose answer depends on whom the caller may find.
-    var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
+    var viewer: Viewer { isConfined ? Viewer(confined: user, in: format) : Viewer(user) }
 
     /// The caller, for a query about ids that the caller has chosen, perhaps by counting.
     var viewerOfIDs: Viewer {
@@ -50,10 +50,17 @@ extension Identity {
     public func viewerOfIDs(
         reach: AccountReach, hasDirectory: Bool, in format: ClusterFormat
     ) -> Viewer {
-        guard reach != .sharedChat, epoch != nil, format.has(.privateProfiles) else {
-            return Viewer(user, needsSharedChat: reach == .sharedChat && epoch != nil)
-        }
+        guard epoch != nil else { return Viewer(user) }
+        guard reach != .sharedChat else { return Viewer(confined: user, in: format) }
+        guard format.has(.privateProfiles) else { return Viewer(user) }
         return Viewer(user, scope: hasDirectory ? .relatedOrListed : .related)
+    }
+}
+
+extension Viewer {
+    fileprivate init(confined user: UserID, in format: ClusterFormat) {
+        self.init(
+            user, needsSharedChat: true, scope: format.has(.privateProfiles) ? .confined : nil)
     }
 }
 

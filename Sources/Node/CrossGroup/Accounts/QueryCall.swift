@@ -10,9 +10,6 @@ struct QueryCall: Sendable {
     /// The partition to ask next, if an answer has named one. For example, the partition of a name
     /// knows only in which partition the account with that name is.
     private var referral: PartitionID?
-    /// Whether the last step read the chats of the user who asks (the viewer). Some queries need
-    /// them, because a viewer may find only users who share a chat with them.
-    private var asksForViewer = false
     /// The friends whose profiles `query` asks for.
     private var friends: (users: [UserID], relations: [FriendRelation])?
 
@@ -30,9 +27,15 @@ struct QueryCall: Sendable {
         guard answers.count == outcomes.count else {
             return .finish(.answer(.refused(.undecodable)))
         }
-        switch asksForViewer ? answers[0] : query.merge(answers) {
-        case .partition(.chats(let chats)) where asksForViewer:
-            query = query.with(viewersChats: chats)
+        if let first: MembershipQuery = query.queryAboutViewer {
+            let answer: MembershipAnswer = first.merge(answers)
+            guard let next: MembershipQuery = query.with(answer) else {
+                return .finish(.answer(answer))
+            }
+            query = next
+            return ask(shares)
+        }
+        switch query.merge(answers) {
         case .partition(.referred(let partition)): referral = partition
         case .partition(.instead(let other)): (query, referral) = (other, nil)
         // Some friends' profiles are in other groups, so a second query fetches the profiles.
@@ -46,26 +49,22 @@ struct QueryCall: Sendable {
         return ask(shares)
     }
 
-    private mutating func ask(_ shares: [GroupShare]) -> AccountCall.Next {
+    private func ask(_ shares: [GroupShare]) -> AccountCall.Next {
         func step(_ query: MembershipQuery, to share: GroupShare) -> AccountCall.Step {
             AccountCall.Step(request: .lookUp(query), group: share.group, partition: nil)
         }
         guard shares.count > 1 else { return .send([step(query, to: shares[0])]) }
-        asksForViewer = query.viewerWithoutChats != nil
-        if let viewer = query.viewerWithoutChats {
-            let share = shares.share(of: .inAccounts(viewer))
-            return .send([step(.partition(.chats(of: viewer)), to: share)])
-        }
-        switch query.reach {
+        let next: MembershipQuery = query.queryAboutViewer ?? query
+        switch next.reach {
         case .one(let partition):
-            return .send([step(query, to: shares.share(of: referral ?? partition))])
-        case .all: return .send(shares.map { step(query, to: $0) })
-        case .users([]), .partitions([]): return .send([step(query, to: shares[0])])
+            return .send([step(next, to: shares.share(of: referral ?? partition))])
+        case .all: return .send(shares.map { step(next, to: $0) })
+        case .users([]), .partitions([]): return .send([step(next, to: shares[0])])
         case .partitions(let partitions):
-            return .send(shares.steps(for: partitions, by: { $0 }) { [query] _ in query })
+            return .send(shares.steps(for: partitions, by: { $0 }) { _ in next })
         case .users(let users):
             return .send(
-                shares.steps(for: users, by: PartitionID.inAccounts, query.subrequest(for:)))
+                shares.steps(for: users, by: PartitionID.inAccounts, next.subrequest(for:)))
         }
     }
 }

@@ -97,6 +97,23 @@ struct ProfileTests {
         #expect(try onPage() == [1])
     }
 
+    @Test("a channel shows a confined member only its admins, while only they may post")
+    mutating func channel() throws {
+        _ = try registry.group(by: 1, [2, 3, 4])
+        let all: ProfileQuery = .profiles((1...5).map { UserID($0) })
+        let (owner, member): (Viewer, Viewer) = (
+            Viewer(gus, needsSharedChat: true, scope: .confined),
+            Viewer(anna, needsSharedChat: true, scope: .confined)
+        )
+        #expect(try named(all, for: member) == [1, 2, 3, 4])
+        var edit: GroupEdit = GroupEdit()
+        edit.settings.posting = .admins
+        _ = try registry.group(.edit(edit), by: 1)
+        #expect(try named(all, for: member) == [1, 2] && named(all, for: owner) == [1, 2, 3, 4])
+        _ = try registry.group(by: 2, [4])
+        #expect(try named(all, for: member) == [1, 2, 4])
+    }
+
     @Test("blocks name former friends, and the senders of requests")
     mutating func blocks() throws {
         try registry.makeFriends(1, 2)
