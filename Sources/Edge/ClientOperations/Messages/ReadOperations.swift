@@ -254,7 +254,11 @@ struct ReadPage: Operation {
     private func end(with page: EntryPage, _ entries: [EncodedEntry]) -> Step {
         let bytes = 256 + 160 * entries.count + entries.bytesCount
         let document = page.encoded(reserving: bytes) { json in
-            for entry in entries { entry.write(in: chat, into: &json) }
+            if reader.isKey {
+                for entry in entries { entry.writeForKey(in: chat, into: &json) }
+            } else {
+                for entry in entries { entry.write(in: chat, into: &json) }
+            }
         }
         return .end(.page(document))
     }

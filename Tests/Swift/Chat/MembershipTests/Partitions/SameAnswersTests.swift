@@ -109,7 +109,9 @@ struct SameAnswersTests {
                 let viewer = Viewer(user, scope: copy.flag() ? .related : .relatedOrListed)
                 let others = (0..<3).map { _ in copy.user() }
                 let profiles: [ProfileQuery] = [.profiles(others), .user(copy.user())]
-                return questions + [.logIns(of: user), .ownAccount(user)]
+                let page: MembershipQuery = .people(
+                    actors: [], others: others, in: [copy.chat()], for: viewer)
+                return questions + [.logIns(of: user), .ownAccount(user), page]
                     + profiles.map { MembershipQuery.privacy(.profiles($0, for: viewer)) }
                     + RandomValues.addresses.map(MembershipQuery.account)
             }
