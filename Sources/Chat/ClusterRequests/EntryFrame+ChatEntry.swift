@@ -42,7 +42,9 @@ extension EntryFrame {
         case .source, .streak, .bodyHash: break
         case .thread(let first): thread = first
         case .replies(let replies): self.replies = replies
-        case .lifetime(let lifetime): expires = lifetime.end
+        case .lifetime(let lifetime):
+            expires = lifetime.end
+            if kind == .message, lifetime.start < time { written = lifetime.start }
         case .expired: isExpired = true
         case .ciphertext(let ciphertext):
             (sealed, epoch, isProposal) = (

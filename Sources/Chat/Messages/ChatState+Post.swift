@@ -51,12 +51,12 @@ extension ChatState {
         }
         let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
-        let lifetime = append(message: entry, to: thread, rules.expiry)
+        let lifetime = append(message: entry, to: thread, under: rules)
         // A handshake is an MLS commit or proposal.
         if post.isHandshake {
             recordCommit(in: post, under: rules)
         } else {
-            recordMessage(by: post.sender)
+            recordMessage(by: post.sender, at: lifetime?.start ?? entry.time)
         }
         changedAt = position.index
         let followers = lifetime.map { recordRecipients(of: post, lasting: $0, in: thread, rules) }
@@ -119,15 +119,17 @@ extension ChatState {
     /// Adds a checked message. Returns its lifetime, which decides when it expires; nil for an MLS
     /// commit or proposal.
     @discardableResult
-    mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
-    {
+    mutating func append(
+        message: ChatEntry, to thread: OpenThread?, under rules: MessageRules
+    ) -> Lifetime? {
         if message.isHandshake {
             append(message)
             return nil
         }
         var entry = message
         let seconds = groupRules?.read { $0.settings.expireSeconds }
-        let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
+        let written = rules.writingTime(ofEntryAt: entry.time, now: rules.expiry.now)
+        let lifetime = rules.expiry.lifetime(ofMessageAt: written, lasting: seconds)
         // The entry stores its lifetime only if that does not follow from its time alone.
         if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
         if let thread { append(entry, to: thread) } else { append(entry) }
@@ -145,7 +147,9 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
         let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
+        let time = entryTime(at: position.time)
         guard post.text.count <= rules.limits.textScalarsMaximum,
+            rules.writingTime(ofEntryAt: time, now: position.time) == time,
             groupRules?.read({ $0.takesPlainMessages }) ?? true,
             recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
             let member = memberIndex(of: key.sender),
@@ -163,14 +167,13 @@ extension ChatState {
             let mark = Mark(chat: chat, user: key.sender, read: $0)
             return raise(member, to: mark, at: position.index, under: rules, knowing: Findings())
         }
-        let time = entryTime(at: position.time)
         entries.append(post, at: time)
         aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
         index.recordLast(of: entries, key: key, hash: hash)
-        recordMessage(by: key.sender)
+        recordMessage(by: key.sender, at: time)
         let message = RecentMessage(
             seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
-        recent?.append(message)
+        recent?.append(message, at: time)
         changedAt = position.index
         return announceMessage(
             by: key.sender, as: member, seen: seen, at: position.index, rules, into: &effects)

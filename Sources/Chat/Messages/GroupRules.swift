@@ -77,16 +77,17 @@ extension ChatState {
         }
     }
 
-    /// Starts the user's wait in slow mode. The newest entry must be the user's message.
-    mutating func recordMessage(by user: UserID) {
+    /// Starts the user's wait in slow mode, from the time at which the message was written.
+    mutating func recordMessage(by user: UserID, at time: WallTime) {
         guard groupRules?.read({ $0.isSlow }) == true else { return }
-        let time: WallTime = entries.end.time
         groupRules?.call { $0.recordMessage(by: user, at: time) }
     }
 
     /// Changes the title and the rules as the newest entry says.
     mutating func updateGroupRules(in entry: ChatEntry) {
-        guard entry.kind != .message else { return recordMessage(by: entry.from) }
+        guard entry.kind != .message else {
+            return recordMessage(by: entry.from, at: entry.written ?? entry.time)
+        }
         for case .title(let new) in entry.details { title = new }
         let isRule = [.settings, .role, .join].contains(entry.kind) && !entry.details.isEmpty
         if isRule, groupRules == nil { groupRules = Boxed(GroupRules()) }

@@ -14,4 +14,16 @@ struct MessageRules: Sendable {
     var expiry = Expiry()
 
     @inline(__always) func has(_ feature: Feature) -> Bool { format.has(feature) }
+
+    /// When a message counts as written whose entry gets `time` at log time `now`.
+    ///
+    /// A chat's time never decreases, so it stays ahead after the clocks were set back. A message
+    /// must then store when it was written. A small lead is not worth those bytes, and is ignored.
+    @inline(__always) func writingTime(ofEntryAt time: WallTime, now: WallTime) -> WallTime {
+        let isFarAhead = time > now.advanced(byMilliseconds: Self.ignoredLeadMilliseconds)
+        return isFarAhead && has(.writtenTimes) ? now : time
+    }
+
+    /// Replicas must agree on this, so only a new format may change it.
+    private static let ignoredLeadMilliseconds: Int64 = 60_000
 }

@@ -30,13 +30,13 @@ extension EntryFrame {
         var rest = EntryFrame(chat: chat, seq: seq, ord: ord, time: time, from: from, kind: kind)
         (rest.digest, rest.clientID) = (digest, clientID)
         (rest.target, rest.thread, rest.replies) = (target, thread, replies)
-        rest.isDeleted = true
+        (rest.written, rest.isDeleted) = (written, true)
         return rest
     }
 
     func expired() -> EntryFrame {
         var rest = deleted()
-        rest.isExpired = true
+        (rest.written, rest.isExpired) = (nil, true)
         return rest
     }
 }

@@ -58,7 +58,7 @@ extension RookeryClient {
         // Derive the id from the message's time and its digest, which is a hash that identifies it.
         // The formula must be the same in every release, and in the JavaScript library.
         return ClientMessageID(
-            time: message.time, random: (UInt64(part), 1 << 60 | message.digest >> 4))
+            time: message.shownTime, random: (UInt64(part), 1 << 60 | message.digest >> 4))
     }
 
     /// Registers a stream through which `wakeInboxes` tells an `Inbox` of new messages.

@@ -67,7 +67,7 @@ struct NotificationTarget: Sendable {
             return HookEvent(message, in: chat, from: name, for: receiver, total: total)
         }
         var shown = PushNotice.Message(
-            chat: chat, seq: entry.seq, time: entry.time, sender: entry.from)
+            chat: chat, seq: entry.seq, time: entry.written ?? entry.time, sender: entry.from)
         (shown.senderName, shown.chatTitle) = (name, message.chatTitle)
         (shown.isRequest, shown.isUntitledGroup) = (receiver.isRequest, message.isUntitledGroup)
         shown.isFromBot = sender?.app.isBot == true

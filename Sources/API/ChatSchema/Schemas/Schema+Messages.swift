@@ -130,6 +130,7 @@ extension Schema {
             "mentions?": list(id), "mention_all?": flag, "attachments?": list(text),
             "reactions?": list(reaction), "deleted?": flag, "expired?": flag,
             "expires?": time.noting("Drop the content at this time, also offline."),
+            "written?": time.noting("Show this in place of `time`, which a clock has put ahead."),
             "thread?": thread, "replies?": replies, "sealed?": anyCiphertext, "epoch?": epoch,
             "proposal?": flag, "devices?": deviceChange, "changed?": changed,
             "more?": flag.noting("This is a preview. Fetch the entry to get all of it."),

@@ -57,6 +57,7 @@ extension EntryFrame {
     private func writeExpirySealingAndThread(into json: inout JSONWriter) {
         json.member("expired", ifTrue: isExpired)
         if let expires { json.member("expires", expires) }
+        if let written { json.member("written", written) }
         if let sealed { json.member("sealed", Base64.encode(sealed)) }
         json.member("epoch", ifAny: epoch)
         json.member("thread", ifAny: thread)
@@ -68,6 +69,7 @@ extension EntryFrame {
     private mutating func readExpirySealingAndThread(from fields: Fields) throws(ErrorReport) {
         isExpired = try fields.optionalFlag("expired") ?? false
         expires = try fields.optionalTime("expires")
+        written = try fields.optionalTime("written")
         sealed = try fields.optionalBase64("sealed")
         epoch = try fields.optionalNumber("epoch")
         thread = try fields.optionalSequence("thread")

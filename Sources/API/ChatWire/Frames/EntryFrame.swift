@@ -16,8 +16,10 @@ public struct EntryFrame: Hashable, Sendable {
     public var seq: SequenceNumber
     /// The number of messages up to and including this entry.
     public var ord: UInt64
-    /// Log time.
+    /// Log time. It never decreases within a chat. Show `shownTime` to people.
     public var time: WallTime
+    /// When a message was written, if `time` is over a minute later because a clock was ahead.
+    public var written: WallTime?
     public var from: UserID
     public var kind: EntryKind
     /// Whether only a later release knows the entry's kind. The entry then appears as one of the
@@ -106,6 +108,9 @@ public struct EntryFrame: Hashable, Sendable {
         self.from = from
         self.kind = kind
     }
+
+    /// The time to show with the entry.
+    public var shownTime: WallTime { written ?? time }
 
     /// Whether `sealed` has over 2 KiB, so that lists and notifications leave it out.
     public var hasLongCiphertext: Bool { sealed?.count ?? 0 > 2 << 10 }

@@ -3,7 +3,7 @@ public import Base
 /// What decides when a message expires. Its edits carry the same lifetime, so a purge can judge
 /// each entry without reading another.
 public struct Lifetime: Hashable, Sendable {
-    /// The time of the message, from which the operator's retention counts.
+    /// When the message was written, from which the operator's retention counts.
     public let start: WallTime
     /// When the message expires by the setting that its chat had when it was sent; nil if there was
     /// none. In what the message group returns to readers, it is the earlier of this time and the
@@ -67,6 +67,13 @@ extension ChatEntry {
         guard kind.hasBody, !isHandshake else { return nil }
         return storedLifetime
             ?? Lifetime(start: time, end: isExpired ? WallTime(milliseconds: 0) : nil)
+    }
+
+    /// When a message was written, if that is before its `time`. A chat's time never decreases, so
+    /// it stays ahead after a wrong clock is set right.
+    public var written: WallTime? {
+        guard kind == .message, let start = storedLifetime?.start, start < time else { return nil }
+        return start
     }
 
     public var isExpired: Bool {

@@ -85,10 +85,11 @@ struct Expiry: Sendable {
     /// import of old messages, the lifetime is marked so that only later purges destroy the
     /// message.
     ///
+    /// - Parameter time: when the message was written.
     /// - Parameter seconds: the chat's setting.
     func lifetime(ofMessageAt time: WallTime, lasting seconds: UInt32?) -> Lifetime {
-        // Times within a chat never decrease, so `time` can be ahead of `now` after the clocks were
-        // set back. The end then counts from `now`, so that the message still expires on time.
+        // `time` can be ahead of `now`: a little, or by any amount before format 8. The end then
+        // counts from `now`, so that the chat's timer still ends the message on time.
         let end = seconds.map { min(time, now).advanced(bySeconds: Int($0)) }
         var lifetime = Lifetime(start: time, end: end)
         if isPurged(lifetime) { lifetime.sparedThrough = horizons.last?.flush ?? 0 }

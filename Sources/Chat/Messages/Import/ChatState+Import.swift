@@ -84,7 +84,7 @@ extension ChatState {
                 let thread = try openThread(
                     of: imported.extras.thread, from: lowest, knowing: (found.target, flushed),
                     under: rules)
-                append(message: entry, to: thread, rules.expiry)
+                append(message: entry, to: thread, under: rules)
                 if thread == nil { recent?.activity.record(at: entry.time, by: entry.from) }
             } catch {
                 return .refused(error)

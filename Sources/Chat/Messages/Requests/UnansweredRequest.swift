@@ -62,7 +62,8 @@ struct UnansweredRequest: Sendable {
     private static func wasDeletedAtOnce(
         _ message: ChatEntry, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> Bool {
-        guard message.seq < cursor.history.head else { return false }
+        // While the chat's time is ahead it stands still, and so every deletion would look prompt.
+        guard message.seq < cursor.history.head, message.written == nil else { return false }
         let next = try cursor.entry(at: message.seq.next, load)
         return next.kind == .delete && next.message == message.seq
             && next.time < message.time.advanced(byMilliseconds: WantedNotice.readingMilliseconds)

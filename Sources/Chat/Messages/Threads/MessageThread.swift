@@ -43,7 +43,8 @@ struct MessageThread: Hashable, Sendable {
     private var pieces: [Piece] = []
     /// Whether any reply's `Lifetime` has more than the time of sending: an end that the chat's
     /// timer has set, or an exemption from earlier purges, which an imported reply with an old time
-    /// needs. If not, only the operator's retention can end replies, the oldest first.
+    /// needs. It is also set if a reply was written before the previous one, by a corrected clock.
+    /// If it is not set, only the operator's retention can end replies, in their order.
     private var hasLifetimes = false
 
     init(startedBy starter: UserID) { self.starter = starter }
@@ -77,6 +78,9 @@ struct MessageThread: Hashable, Sendable {
         authors[author].count += 1
         if reply.lifetime != Lifetime(start: reply.lifetime.start) { hasLifetimes = true }
         var replies = pieces.last.map(Self.unpack) ?? []
+        if let last = replies.last, reply.lifetime.start < last.lifetime.start {
+            hasLifetimes = true
+        }
         if replies.count < Piece.repliesMaximum { _ = pieces.popLast() } else { replies = [] }
         if let open = replies.last?.bundle, open > flushedCount { reply.bundle = open }
         pieces += Self.pack(replies + [reply])

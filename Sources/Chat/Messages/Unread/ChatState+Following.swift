@@ -28,7 +28,7 @@ extension ChatState {
     mutating func recordReply(
         _ reply: RecentMessage, in thread: OpenThread, under rules: MessageRules
     ) -> [Int] {
-        let writers = thread.replies.writers
+        let (writers, time) = (thread.replies.writers, entries.end.time)
         var (concerned, writer) = ([Int](), 0)
         for member in members.indices {
             let user = members[member].user
@@ -47,7 +47,7 @@ extension ChatState {
                 members[member].threads[index].firstMention =
                     MemberThread.FirstMention(author: author, followsAfter: beforeHead)
             }
-            members[member].threads[index].record(reply, isOwn: isOwn)
+            members[member].threads[index].record(reply, at: time, isOwn: isOwn)
             concerned.append(member)
         }
         limitThreads()
@@ -70,7 +70,8 @@ extension ChatState {
             members[member].threads[index].follow(after: beforeHead, choice: true)
         }
         members[member].threads[index].position.recordMention(in: reply, among: authors)
-        members[member].threads[index].record(reply, isOwn: false)
+        let time: WallTime = reply.seq == head ? entries.end.time : reply.lifetime.start
+        members[member].threads[index].record(reply, at: time, isOwn: false)
         guard reply.seq < head, !wasUnread, members[member].hasUnread(reply) else { return }
         recordUnread(reply, for: member, under: rules)
     }

@@ -38,7 +38,8 @@ extension ChatState {
     /// Adds the chat's newest message to `recent`. If that completes a batch, the previous batch
     /// moves into the members' `OlderMessages`. Only then are the members visited.
     mutating func recordUnread(_ message: RecentMessage, under rules: MessageRules) {
-        recent?.append(message)
+        let time: WallTime = entries.end.time
+        recent?.append(message, at: time)
         guard recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 1 <= 0,
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
             let newest = leaving.last?.seq

@@ -104,8 +104,8 @@ struct MemberThread: Sendable {
         }
     }
 
-    mutating func record(_ reply: RecentMessage, isOwn: Bool) {
-        activity.record(at: reply.lifetime.start, by: reply.author)
+    mutating func record(_ reply: RecentMessage, at time: WallTime, isOwn: Bool) {
+        activity.record(at: time, by: reply.author)
         if last > .zero, !mayHaveUnread { hasDisplacedUnread = false }
         if !isOwn { last = max(last, reply.seq) }
     }

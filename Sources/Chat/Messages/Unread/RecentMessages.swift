@@ -75,10 +75,13 @@ struct RecentMessages: Sendable {
     func missingCount(inBatchOf size: Int) -> Int { size - batchCount }
 
     /// Adds the chat's newest message.
-    mutating func append(_ message: RecentMessage) {
+    ///
+    /// - Parameter time: that of its entry. Activity must never go back, or a new message would not
+    ///   bring its chat out of the archive.
+    mutating func append(_ message: RecentMessage, at time: WallTime) {
         messages.append(message)
         batchCount += 1
-        if message.thread == nil { activity.record(at: message.lifetime.start, by: message.author) }
+        if message.thread == nil { activity.record(at: time, by: message.author) }
     }
 
     /// Begins the next batch at the chat's end. Returns the messages that leave the list.

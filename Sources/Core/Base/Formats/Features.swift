@@ -195,4 +195,7 @@ extension Feature {
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
     /// got it, unless the cluster confined users to their chats.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
+    /// A message's lifetime begins when it is written, even if its chat's time is far ahead.
+    /// Before, it began at the entry's time, so such a message outlived the retention.
+    @inlinable public static var writtenTimes: Self { Self(since: .eighth) }
 }

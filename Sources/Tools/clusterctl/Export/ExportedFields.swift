@@ -51,7 +51,7 @@ struct ExportedFields {
         "type", "data", "reply_to", "mentions", "mention_all", "attachments", "deleted", "expired",
         "expires", "thread", "sealed", "epoch", "proposal", "devices", "changed", "more", "edited",
         "target", "emoji", "on", "by", "users", "role", "title", "settings", "banned",
-        "silenced_until", "chat_deleted",
+        "silenced_until", "chat_deleted", "written",
     ])
 
     /// The object with only these fields, or each object of a list.

@@ -71,7 +71,7 @@ struct MessageFormTests {
         expired.replies = Replies(count: 2, last: SequenceNumber(8), users: [UserID(3)])
         (change.kind, change.settings) = (.settings, GroupSettings(expireSeconds: 0))
         change.devices = DeviceChange(removed: [DeviceID(4)])
-        entry.isProposal = true
+        (entry.isProposal, entry.written) = (true, WallTime(milliseconds: 1))
         let page = EntryPage(entries: [entry, expired, change], head: SequenceNumber(8))
         #expect(try EntryPage(decoding: page.encoded()) == page)
         #expect(entry.preview().sealed == nil && entry.preview().hasMore)

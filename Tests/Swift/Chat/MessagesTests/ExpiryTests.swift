@@ -141,6 +141,72 @@ struct ExpiryTests {
         #expect(group.stored("ferry", "tram") == [])
     }
 
+    /// A group in which entry 2 was written while the clocks were ahead, by default by 40 days.
+    private func groupAfterFastClock(
+        seconds: Int64 = 40 * 86_400, format: ClusterFormat = .eighth
+    ) throws -> TestGroup {
+        var group = try TestGroup.current()
+        group.rules = MachineRules(version: MachineRules.newestVersion(in: format))
+        group.machine.follow(group.rules)
+        group.wait(seconds: seconds)
+        #expect(try group.post("ferry", by: 1).seq == 2)
+        group.wait(seconds: -seconds)
+        return group
+    }
+
+    @Test(arguments: [false, true])
+    func `end with the retention after a clock was ahead`(isFlushed: Bool) throws {
+        var group = try groupAfterFastClock()
+        let written = WallTime(milliseconds: group.now)
+        #expect(try group.post("tram", by: 1).seq == 3)
+        try group.restart(isFlushed: isFlushed)
+        group.setRetention(seconds: 60)
+        group.wait(seconds: 59)
+        let (ahead, later) = (try group.shownEntry(2), try group.shownEntry(3))
+        #expect(ahead.written == nil && later.written == written && later.time == ahead.time)
+        #expect(later.storedLifetime?.end == written.advanced(byMilliseconds: 60_000))
+        #expect(try row(of: 2, in: group)?.details?.news?.active == ahead.time)
+        #expect(try row(of: 2, in: group)?.unread == 2)
+
+        group.wait(seconds: 1)
+        #expect(try row(of: 2, in: group)?.unread == 1)
+        #expect(try group.page(of: 1)?.compactMap(\.body?.text) == ["ferry"])
+        try group.purge()
+        #expect(group.stored("ferry", "tram") == ["ferry"])
+    }
+
+    @Test func `leave the count of a thread before a reply from a clock that was ahead`() throws {
+        var group = try groupAfterFastClock()
+        group.wait(seconds: 40 * 86_400)
+        #expect(try group.reply(to: 2, by: 2).seq == 3)
+        group.wait(seconds: -40 * 86_400)
+        #expect(try group.reply(to: 2, by: 2).seq == 4)
+        group.setRetention(seconds: 60)
+        group.wait(seconds: 60)
+        var counts: [UInt64] = []
+        for case .replies(let replies) in try group.shownEntry(2).details {
+            counts.append(replies.count)
+        }
+        #expect(counts == [1])
+    }
+
+    @Test func `start the wait of slow mode when they are written`() throws {
+        var group = try groupAfterFastClock()
+        try group.decide(.settings(GroupSettings(slowSeconds: 30)))
+        #expect(try group.post("tram", by: 2).posted != nil)
+        #expect(try group.post("bus", by: 2) == .refused(.tooSoon(afterMilliseconds: 30_000)))
+    }
+
+    @Test func `store no lifetime for a lead of a minute, or in format 7`() throws {
+        let groups = [
+            try groupAfterFastClock(seconds: 60), try groupAfterFastClock(format: .seventh),
+        ]
+        for var group in groups {
+            #expect(try group.post("tram", by: 1).seq == 3)
+            #expect(try group.shownEntry(3).details.isEmpty)
+        }
+    }
+
     @Test func `return when a retention is undone before its first purge`() throws {
         var group = try TestGroup.current()
         _ = try group.post("ferry", by: 1)

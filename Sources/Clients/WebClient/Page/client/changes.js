@@ -6,7 +6,7 @@ export const REPLY_USERS_MAXIMUM = 10;
 /** A message keeps them when it is deleted or expires. */
 const LASTING_FIELDS = [
   "chat", "seq", "ord", "time", "from", "kind", "client_id", "target", "digest",
-  "thread", "replies", "expired", "asOf",
+  "thread", "replies", "expired", "asOf", "written",
 ];
 const EDITED_FIELDS = ["mentions", "mention_all", "attachments"];
 

@@ -1,5 +1,6 @@
 import { isChange, isHandshake, isUnreadableEdit } from "./changes.js";
 import { activityTime, mentionsUser, newestMessageOf, previewOf, unreadOf } from "./rows.js";
+import { shownActivityTime } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
 import { coalesced } from "./timing.js";
 
@@ -99,9 +100,9 @@ export class Chats {
     return this.list().some((row) => row.requested_by === user);
   }
 
-  /** The time by which `list` orders the chat. */
+  /** The time of the chat's last activity, to show in the list. */
   time(chat) {
-    return activityTime(this.get(chat) ?? {});
+    return shownActivityTime(this.get(chat) ?? {});
   }
 
   isMuted(chat) {

@@ -83,8 +83,8 @@ export class Expiry {
    * @param {any} row Of their chat.
    */
   recountTime(row = {}) {
-    const { expires, time } = newestMessageOf(row) ?? {};
-    const lifetime = expires - time || row.expire_s * 1000 || Infinity;
+    const { expires, time, written = time } = newestMessageOf(row) ?? {};
+    const lifetime = expires - written || row.expire_s * 1000 || Infinity;
     return this.time + Math.max(lifetime / RECOUNTS_PER_LIFETIME, RECOUNT_MILLISECONDS_MINIMUM);
   }
 

@@ -15,12 +15,12 @@ export function createClientID(time) {
 /**
  * The id of an answer to an entry. It must be the same in every run and release.
  *
- * @type {(entry: {time: number, digest: string}, part: number) => string}
+ * @type {(entry: {time: number, written?: number, digest: string}, part: number) => string}
  */
-export function answerID({ time, digest }, part) {
+export function answerID({ time, written = time, digest }, part) {
   if (!time || !digest) throw new TypeError("an answer needs the whole message that it answers");
   if ((part & 0xfff) !== part) throw new RangeError('"part" must be an integer from 0 to 4095');
-  const start = createClientID(time).slice(0, 15) + part.toString(16).padStart(3, "0");
+  const start = createClientID(written).slice(0, 15) + part.toString(16).padStart(3, "0");
   return `${start}-9${digest.slice(0, 3)}-${digest.slice(3, 15)}`;
 }
 

@@ -37,6 +37,12 @@ export function activityTime({ active, last, last_message }) {
   return active || (last_message && isChange(last) ? last_message : last)?.time;
 }
 
+/** The time that the list shows: `activityTime`, unless a clock has put that ahead. */
+export function shownActivityTime(row) {
+  const [active, message] = [activityTime(row), previewOf(row)];
+  return (message?.time === active && message?.written) || active;
+}
+
 /**
  * Returns the row after a frame. `isStale` says that only the server can make it exact. Applying
  * a frame again changes nothing. `reader` has `user`, `hasBlocked(other)` and `mayBlock()`.

@@ -15,7 +15,7 @@ import { linkTo } from "./routes.js";
 import { StreamedText } from "./streamed-text.js";
 import { isFromCard } from "./surface.js";
 import { t } from "./texts.js";
-import { clockTime, dateAndTime, exactTime } from "./times.js";
+import { clockTime, dateAndTime, exactTime, shownTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
 import { formatText, mentionedNames, messageExcerpt, plainText } from "./words.js";
 
@@ -166,7 +166,8 @@ export class Bubble {
       return;
     }
     const { client, timeline } = this.#context;
-    const { isOwn, unsent, deleted, edited, changed, seq, time, expires } = this.#item;
+    const { isOwn, unsent, deleted, edited, changed, seq, expires } = this.#item;
+    const time = shownTime(this.#item);
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
     const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
     const state = [name, time, delivery, deleted, edited, changed, isPinned, expires];

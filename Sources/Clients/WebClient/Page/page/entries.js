@@ -8,7 +8,7 @@ import { withScreens } from "./loader.js";
 import { describeChange } from "./names.js";
 import { isFromCard } from "./surface.js";
 import { t } from "./texts.js";
-import { dayName, isSameDay } from "./times.js";
+import { dayName, isSameDay, shownTime } from "./times.js";
 
 /** Messages of one sender within this time share a name and an avatar. */
 const RUN_MILLISECONDS = 600_000;
@@ -184,7 +184,8 @@ class EntryRow {
     if (state.every((value, index) => value === this.#drawn[index])) return;
     this.#drawn = state;
     this.item = item;
-    const day = previous && !isSameDay(previous.time, item.time) && dayName(item.time);
+    const time = shownTime(item);
+    const day = previous && !isSameDay(shownTime(previous), time) && dayName(time);
     const { client, timeline, openThread } = this.#context;
     const expiry = item.kind === "expired" && t("Messages have expired");
     const turnover = item.turnover && describeTurnover(client, item.turnover);
@@ -218,5 +219,6 @@ function identityOf({ from, kind, client_id, seq, unsent }) {
 function isSameRun(earlier, later) {
   if (earlier?.kind !== "message" || later?.kind !== "message") return false;
   if (earlier.thread !== later.thread) return false;
-  return earlier.from === later.from && later.time - earlier.time < RUN_MILLISECONDS;
+  const pause = shownTime(later) - shownTime(earlier);
+  return earlier.from === later.from && pause < RUN_MILLISECONDS;
 }

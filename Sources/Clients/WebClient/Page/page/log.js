@@ -17,7 +17,7 @@ import { writingLimit } from "./rules.js";
 import { Scroller } from "./scroller.js";
 import { isFeatureHidden, isFromCard, perClient, surfaceOf } from "./surface.js";
 import { t } from "./texts.js";
-import { calendarDate } from "./times.js";
+import { calendarDate, shownTime } from "./times.js";
 import { unlessConfined } from "./ways.js";
 
 /** The newest page of a timeline has at least so many entries. */
@@ -239,7 +239,7 @@ export class MessageLog {
     const { isOnline } = this.#client;
     const rests = this.#barePagesLeft.loadOlder <= 0;
     fillIfChanged(this.#start, [hasOlder, entries[0]?.time, error?.code, isOnline, rests], () => {
-      const date = !hasOlder && entries[0] && calendarDate(entries[0].time);
+      const date = !hasOlder && entries[0] && calendarDate(shownTime(entries[0]));
       if (!hasOlder) return date && (thread ? date : t("The beginning, {date}", { date }));
       if (rests) return this.#pagingButton("loadOlder", t("Look for earlier messages"));
       if (!error) return t("Loading earlier messages …");

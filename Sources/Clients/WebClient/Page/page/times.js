@@ -2,6 +2,11 @@ import { pageLocale, t } from "./texts.js";
 
 const DAY_MILLISECONDS = 86_400_000;
 
+/** The time to show with an entry. Its `time` stays ahead after a wrong clock is set right. */
+export function shownTime({ time, written }) {
+  return written ?? time;
+}
+
 /** Creating a format takes milliseconds, so each is created when it is first used. */
 function timeFormat(options) {
   const formats = {};

@@ -65,10 +65,10 @@ export async function introduceReader(client) {
 
 /**
  * @param {import("../client.js").RookeryClient} client
- * @param {{chat: string, seq: number, time: number, from: string}} entry
+ * @param {{chat: string, seq: number, time: number, written?: number, from: string}} entry
  */
 async function announceMessage(client, entry) {
-  const { chat, seq, time } = entry;
+  const { chat, seq, written: time = entry.time } = entry;
   const isWanted = await client.chats.decideNotify(entry).catch((error) => {
     console.info("The thread did not load, so its reply makes no notification.", error);
   });

@@ -7,7 +7,7 @@ import { fullName, isPicture } from "../page/names.js";
 import { explain } from "../page/refusals.js";
 import { linkTo } from "../page/routes.js";
 import { pageLocale, t } from "../page/texts.js";
-import { briefTime, dateAndTime } from "../page/times.js";
+import { briefTime, dateAndTime, shownTime } from "../page/times.js";
 import { FileIndex } from "./file-index.js";
 import { openDialog } from "./modals.js";
 import { isVoiceNote } from "./voice-note.js";
@@ -120,7 +120,7 @@ class ChatFiles {
     this.#nodes = new Map();
     for (const place of places) {
       const { client, files, message } = place.album;
-      const month = this.#months.format(message.time);
+      const month = this.#months.format(shownTime(message));
       this.#nodes.set(month, known.get(month) ?? element("h3", month));
       const key = `${message.seq} ${place.index} ${files[place.index].id}`;
       const node = known.get(key) ?? this.#item(place);
@@ -139,7 +139,8 @@ class ChatFiles {
     const view = element(isTile ? "rookery-file.framed" : "rookery-file");
     placesOfViews.set(view, place);
     if (isTile) return view;
-    const { chat, seq, time } = place.album.message;
+    const { chat, seq } = place.album.message;
+    const time = shownTime(place.album.message);
     const origin = [element("small.line.file-sender"), element("time", briefTime(time))];
     const link = element("a", { ...linkTo(chat, seq), title: t("Show in chat") }, origin);
     return element("div.listed-file.files", view, link);
@@ -153,7 +154,7 @@ class ChatFiles {
     if (this.#failure) return [problem(this.#failure), button(t("Try again"), more)];
     if (count > this.#wantedCount) return button(t("Show more"), more);
     if (isComplete || !oldest) return count === 0 && element("p.quiet", this.#kind.none());
-    const reach = t("This list goes back to {time}.", { time: dateAndTime(oldest.time) });
+    const reach = t("This list goes back to {time}.", { time: dateAndTime(shownTime(oldest)) });
     return [element("small", reach), button(t("Show more"), more)];
   }
 }

@@ -1,6 +1,6 @@
 // Copies selected messages as their senders typed them.
 import { describeMissingText, filesOf, fullName } from "../page/names.js";
-import { dateAndTime } from "../page/times.js";
+import { dateAndTime, shownTime } from "../page/times.js";
 import { copyText } from "./modals.js";
 
 /** @typedef {{node: HTMLElement, item: any}} CopiedRow */
@@ -83,7 +83,7 @@ function transcriptOf(client, messages) {
     if (messages.length === 1) return text;
     const files = filesOf(message).map(({ name }) => `[${name}]`);
     const content = [...files, text].filter(Boolean).join("\n") || describeMissingText(message);
-    return `${fullName(client, message.from)}, ${dateAndTime(message.time)}\n${content}`;
+    return `${fullName(client, message.from)}, ${dateAndTime(shownTime(message))}\n${content}`;
   });
   return blocks.join("\n\n");
 }

@@ -27,7 +27,7 @@ export async function firstMessageSince(client, chat, time) {
   while (low < high) {
     const after = Math.floor((low + high) / 2);
     const [message] = await client.messages.list(chat, { after, limit: 1 });
-    if (message?.time < time) low = message.seq;
+    if ((message?.written ?? message?.time) < time) low = message.seq;
     else [high, found] = [after, message?.seq];
   }
   return found;

@@ -7,7 +7,7 @@ import { includesText } from "../page/picker.js";
 import { excerptLine } from "../page/preview.js";
 import { linkTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
-import { briefTime } from "../page/times.js";
+import { briefTime, shownTime } from "../page/times.js";
 import { messageExcerpt, plainText } from "../page/words.js";
 import { firstMessageSince } from "./date-jump.js";
 import { markedExcerpt } from "./matches.js";
@@ -83,8 +83,9 @@ function personButton(client, user, choose) {
 export async function findMessages(client, search, cursor) {
   const { sender, since, until } = search.filters.values;
   if (since >= until) return [problem(t("The last day is before the first day."))];
-  /** @param {{from: string, time: number}} message */
-  const fits = ({ from, time }) => (!sender || from === sender) && time >= since && time < until;
+  const isInPeriod = (time) => time >= since && time < until;
+  /** @param {{from: string, time: number, written?: number}} entry */
+  const fits = (entry) => (!sender || entry.from === sender) && isInPeriod(shownTime(entry));
   const hits = [];
   for (let count = 0; count < HIT_PAGES_PER_CLICK && hits.length < ENOUGH_HITS; count++) {
     const page = await pageOfHits(client, search, cursor);
@@ -142,7 +143,8 @@ function messageHit(client, { words, chat, signal }, entry) {
   /** @type {any} */
   const look = chat ? userLook(client, entry.from) : chatLook(client, row);
   const line = excerptLine("small", !chat && describeEntry(client, entry, ""), excerpt);
-  const head = element("span.marked", nameLine("b", look), element("time", briefTime(entry.time)));
+  const time = element("time", briefTime(shownTime(entry)));
+  const head = element("span.marked", nameLine("b", look), time);
   const content = [avatar(look), element("span.lines", head, line)];
   const hit = element("a.row.hit", linkTo(entry.chat, entry.seq), content);
   const shown = { client, message: entry, expires: entry.expires };
