@@ -195,7 +195,7 @@ class Backup(unittest.TestCase):
         self.assertEqual(self.second["runs"], len(now))
         self.assertEqual(self.second["copied_runs"], len(now.keys() - self.first_runs.keys()))
         self.assertEqual(self.second["copied_runs"] + len(kept), len(now))
-        self.assertEqual(len(list(self.folder.glob("state-*"))), 4)
+        self.assertEqual(len(list(self.folder.glob("state-*"))), 5)
 
         # Without new messages, only a run that was damaged in the folder is copied.
         folder = self.copy()
@@ -212,7 +212,7 @@ class Backup(unittest.TestCase):
         for _ in attempts("a backup that is killed before its manifest"):
             command = self.old.command("clusterctl", "backup", folder)
             with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-                while process.poll() is None and len(list(folder.glob("state-*"))) <= 5:
+                while process.poll() is None and len(list(folder.glob("state-*"))) <= 6:
                     pass
                 process.kill()
             if (folder / "manifest").read_bytes() == (self.folder / "manifest").read_bytes():
@@ -220,12 +220,13 @@ class Backup(unittest.TestCase):
             folder = self.copy()
         self.assertLess(before.items(), files(folder).items())
         self.old.run("clusterctl", "restore", folder, "--check").check_returncode()
-        # The next one leaves its runs, four states and the manifest.
-        self.assertEqual(self.back_up(folder)["runs"] + 5, len(files(folder)))
+        # The next one leaves its runs, five states and the manifest.
+        self.assertEqual(self.back_up(folder)["runs"] + 6, len(files(folder)))
 
     def test_a_restore_refuses_by_name_and_changes_nothing(self):
         new = self.enterContext(ChatCluster(5))
-        names = ["manifest", min(runs(self.folder)), min(self.folder.glob("state-*")).name]
+        states = [min(self.folder.glob(f"state-{group}-*")).name for group in (0, 1)]
+        names = ["manifest", min(runs(self.folder)), *states]
         harms = [flip_byte, lambda file: file.unlink(), lambda file: file.write_bytes(b"")]
         for name, harm in itertools.product(names, harms):
             folder = self.copy()

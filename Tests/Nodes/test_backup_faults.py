@@ -139,6 +139,7 @@ class Interruptions(Filled):
     def test_a_node_restarts_at_each_step(self):
         cluster = self.fill(3, 12)
         names = ["begin", "capture-messages", "capture-accounts", "state", "runs"]
+        names.append("capture-coordination")
         steps = [(name, "") for name in names] + [("run", "history-"), ("run", "attachment-")]
         for name, prefix in steps:
             with self.subTest(step=name, file=prefix):

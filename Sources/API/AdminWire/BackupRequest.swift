@@ -17,6 +17,9 @@ public struct BackupRequest: AdminShape {
         /// Captures the membership groups that this node leads. An unsplit `g1` is the only
         /// membership group, so its capture is the last one and ends the hold.
         case captureAccounts
+        /// Captures the coordination group, if this node leads it. It needs no hold, because the
+        /// znodes refer to no other group's state. Only for formats with `znodesInBackups`.
+        case captureCoordination
         /// Reads a piece of a captured state. The node forgets the state once it has returned the
         /// last piece, which is shorter than `pieceBytes`.
         case state(ReplicaGroupID, offset: Int)
@@ -66,6 +69,7 @@ public struct BackupRequest: AdminShape {
         case .begin: json.member("step", "begin")
         case .captureMessages: json.member("step", "capture-messages")
         case .captureAccounts: json.member("step", "capture-accounts")
+        case .captureCoordination: json.member("step", "capture-coordination")
         case .state(let group, let offset):
             json.member("step", "state")
             json.member("group", numbered: group)
@@ -95,6 +99,7 @@ public struct BackupRequest: AdminShape {
         case "begin": step = .begin
         case "capture-messages": step = .captureMessages
         case "capture-accounts": step = .captureAccounts
+        case "capture-coordination": step = .captureCoordination
         case "state": step = .state(try fields.numbered("group"), offset: try fields.size("offset"))
         case "runs":
             let group: ReplicaGroupID = try fields.numbered("group")
@@ -105,8 +110,8 @@ public struct BackupRequest: AdminShape {
         case "completed": step = .completed
         default:
             let known: String =
-                "attempted, begin, capture-messages, capture-accounts, state, runs, run, keep, end,"
-                + " completed"
+                "attempted, begin, capture-messages, capture-accounts, capture-coordination, state,"
+                + " runs, run, keep, end, completed"
             throw .invalidField("step", expected: "one of \(known)")
         }
     }

@@ -5,9 +5,9 @@ public import Base
 public enum LostGroup {
     /// The reason why the coordination group cannot be rebuilt, with what to do instead.
     public static let adviceForCoordination =
-        "no backup has the coordination group. If a node has a replica of it, stop all nodes and"
-        + " start that one with chatnode --recover-coordination. Otherwise restore the whole"
-        + " cluster with clusterctl restore"
+        "the coordination group cannot be rebuilt alone. If a node has a replica of it, stop all"
+        + " nodes and start that one with chatnode --recover-coordination. Otherwise restore the"
+        + " whole cluster with clusterctl restore"
 
     /// Returns a sentence that names a node which still has data of the group; nil if no node has.
     ///

@@ -163,12 +163,13 @@ extension ReplicaSet {
         }
     }
 
-    /// The state of a membership group or of a message group, for a backup.
+    /// The state of a group, for a backup.
     public func captured(_ group: ReplicaGroupID) -> CapturedState? {
         switch slots[group] {
         case .membership(let index): membership.span[index].captured
         case .messages(let index): messages.span[index].captured
-        case .coordination, nil: nil
+        case .coordination: coordination.span[0].captured
+        case nil: nil
         }
     }
 

@@ -29,7 +29,9 @@ extension BackupManifest {
 
     /// Returns this manifest with `files` recorded as lost.
     public func without(_ files: Set<FileName>) -> BackupManifest {
-        BackupManifest(cluster: cluster, time: time, groups: groups.map { $0.without(files) })
+        BackupManifest(
+            cluster: cluster, time: time, groups: groups.map { $0.without(files) },
+            coordination: coordination)
     }
 }
 

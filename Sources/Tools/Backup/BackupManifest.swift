@@ -7,7 +7,7 @@ import Settings
 
 /// The list of a backup's files. It is written last, so a backup with a manifest is complete.
 ///
-/// magic | version | cluster | time | groups | further fields of each group | CRC-32C
+/// magic | version | cluster | time | groups | further fields of each group | `g0` | CRC-32C
 ///
 /// A group's further fields are its attachment parts, its timeline, its partitions and ancestors
 /// (except for `g1`), and its lost flushes and parts.
@@ -89,18 +89,21 @@ public struct BackupManifest: Hashable, Sendable {
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
     /// Each version adds something: 2 attachment parts, 3 timelines, 4 the successors of splits, 5
-    /// lost files, and 6 the names of purged history files, which contain a random stamp. A
-    /// manifest is written in the oldest version from 2 on that can express it, so that the
-    /// previous release can restore it after a later one has added a version.
-    private static let newestVersion: UInt8 = 6
+    /// lost files, 6 the names of purged history files, which contain a random stamp, and 7 the
+    /// coordination group. A manifest is written in the oldest version from 2 on that can express
+    /// it, so that the previous release can restore it after a later one has added a version.
+    private static let newestVersion: UInt8 = 7
 
     public let cluster: String
     /// The backup has everything that was acknowledged before this time.
     public let time: WallTime
     /// The membership groups and then the message groups, each kind in the order of its partitions.
     public let groups: [Group]
+    /// The state with the znodes; nil in a backup of a format without `znodesInBackups`.
+    public let coordination: Group?
 
-    public init(cluster: String, time: WallTime, groups: [Group]) {
+    public init(cluster: String, time: WallTime, groups: [Group], coordination: Group? = nil) {
+        self.coordination = coordination
         self.cluster = cluster
         self.time = time
         var groups = groups
@@ -164,7 +167,8 @@ public struct BackupManifest: Hashable, Sendable {
     // MARK: Bytes
 
     private var version: UInt8 {
-        if runs.contains(where: { $0.name.purgeStamp != nil }) { return Self.newestVersion }
+        if coordination != nil { return Self.newestVersion }
+        if runs.contains(where: { $0.name.purgeStamp != nil }) { return 6 }
         if hasLosses { return 5 }
         if groups.contains(where: { $0.descent != nil }) { return 4 }
         return groups.contains { $0.timeline != .unnamed } ? 3 : 2
@@ -189,6 +193,7 @@ public struct BackupManifest: Hashable, Sendable {
                 writer.write(list: group.lostParts)
             }
         }
+        coordination?.encode(into: &writer)
         writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
         return writer.take()
     }
@@ -210,7 +215,8 @@ public struct BackupManifest: Hashable, Sendable {
                 try reader.readCountedText(), try reader.read()
             )
             let groups = try Self.readGroups(from: &reader, version: version)
-            self.init(cluster: cluster, time: time, groups: groups)
+            let coordination: Group? = try Self.readCoordination(from: &reader, version: version)
+            self.init(cluster: cluster, time: time, groups: groups, coordination: coordination)
             try reader.expectEnd()
         } catch {
             throw .undecodable(Self.file, error)
@@ -222,6 +228,16 @@ public struct BackupManifest: Hashable, Sendable {
         guard layout?.ids == groups.map(\.id),
             (0..<1 << 47).contains(time.milliseconds)
         else { throw .damaged(Self.file, what: "its groups or its time are not valid") }
+    }
+
+    private static func readCoordination(
+        from reader: inout ByteReader, version: UInt8
+    ) throws(DecodeFailure) -> Group? {
+        guard version > 6 else { return nil }
+        let group: Group = try Group(from: &reader)
+        try reader.expect(
+            group.id == GroupNumbers.coordination && group.runs.isEmpty, "the coordination group")
+        return group
     }
 
     private static func readGroups(

@@ -114,17 +114,44 @@ public struct RestorePlan: Sendable {
         return (local[group.id] ?? group.parts).filter { !lost.contains($0) }
     }
 
-    /// The coordination group's snapshot, with a tree that lists the groups and their voters. It
-    /// has the rules of the other groups, from which the controller takes the cluster's limits.
+    /// The coordination group's snapshot, with the backup's persistent znodes, and with tables that
+    /// list the groups and their voters. It has the rules of the other groups, from which the
+    /// controller takes the cluster's limits.
     ///
+    /// - Parameter state: the state file of `manifest.coordination`; nil if the backup has none.
     /// - Precondition: all groups of the manifest have their snapshots, in its order.
-    public mutating func coordinationSnapshot() -> SnapshotFile {
-        let tree = CoordinationMachine(group: GroupNumbers.coordination, znodes: tables)
-            .snapshot.encode()
+    public mutating func coordinationSnapshot(
+        of manifest: BackupManifest, state: Bytes?
+    ) throws(BackupFailure) -> SnapshotFile {
+        var machine: CoordinationMachine = CoordinationMachine(group: GroupNumbers.coordination)
+        if let saved = manifest.coordination {
+            machine = try saved.tree(in: state ?? Bytes())
+            statesHash = XXH64.hash(saved.stateHash, seed: statesHash)
+        }
+        let index: LogIndex = Self.firstTreeIndex(after: manifest)
+        // Nodes whose trees begin at different indexes must not mix.
+        statesHash = XXH64.hash(index.rawValue, seed: statesHash)
+        machine.beginCluster(at: index, tables: tables)
+        let tree: Bytes = machine.snapshot.encode()
         // The rules come from another group, so clear its timelines and its records of splits.
         (rules.timelines, rules.descent, rules.end) = (Timelines(), nil, nil)
         let image = StateImage(time: WallTime(milliseconds: 0), rules: rules, machine: tree)
-        return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
+        return seed(GroupNumbers.coordination, with: image, at: index)
+    }
+
+    /// The log index, and so the zxid, at which the restored tree begins. Programs use zxids as
+    /// fencing tokens, so it must be above those that the old cluster gave out after the backup.
+    ///
+    /// It is the backup's time in microseconds since 2020, which grows faster than any log. The
+    /// time of the restore would differ between machines. A cluster that was itself restored has
+    /// zxids near that time, so the index is also at least 2^32 above the backup's. The time is
+    /// capped, because clients need numbers below 2^53.
+    private static func firstTreeIndex(after manifest: BackupManifest) -> LogIndex {
+        let milliseconds: UInt64 = min(UInt64(clamping: manifest.time.milliseconds), 1 << 42)
+        let since2020: UInt64 = milliseconds - min(milliseconds, 1_577_836_800_000)
+        let saved: UInt64 = manifest.coordination?.index.rawValue ?? 0
+        let step: UInt64 = 1 << 32
+        return LogIndex(max(since2020 * 1_000, saved + step))
     }
 
     /// The znodes with which the coordination group begins: the partition maps, and each group's

@@ -149,8 +149,10 @@ extension Rewind {
             }
             try askAll(.end)
             let manifest = BackupManifest(
-                cluster: bare.manifest.cluster, time: bare.manifest.time, groups: groups)
-            return SimulatedBackup(manifest: manifest, states: bare.states, files: files)
+                cluster: bare.manifest.cluster, time: bare.manifest.time, groups: groups,
+                coordination: bare.manifest.coordination)
+            return SimulatedBackup(
+                manifest: manifest, states: bare.states, files: files, tree: bare.tree)
         }
         throw Violation("BackupsOpen", "ten captures have failed:" + cluster.unfinished)
     }
@@ -183,8 +185,12 @@ extension Rewind {
         }
         guard cluster.now < holdEnds else { return nil }
         try askAll(.keep)
+        for node in cluster.members {
+            sources += try status(after: .captureCoordination, at: node).captures
+                .filter { $0.group == GroupNumbers.coordination }.map { (node, $0) }
+        }
         var captures = SortedMap<ReplicaGroupID, Capture>()
-        for id in layout.ids {
+        for id in layout.ids + [GroupNumbers.coordination] {
             let found = sources.filter { $0.capture.group == id }
             guard let (node, capture) = found.max(by: { $0.capture.index < $1.capture.index })
             else { return nil }

@@ -82,7 +82,9 @@ extension Rewind {
         let lost: RunName = random.choice(of: Array(backup.manifest.runs.suffix(2))).name
         cluster.recordLine("the restore lacks \(lost)")
         let manifest: BackupManifest = backup.manifest.without([lost.file])
-        try putBack(SimulatedBackup(manifest: manifest, states: backup.states, files: backup.files))
+        try putBack(
+            SimulatedBackup(
+                manifest: manifest, states: backup.states, files: backup.files, tree: backup.tree))
         try startWithLoss()
         return (backup, lost.flushes)
     }

@@ -18,6 +18,8 @@ struct SimulatedBackup {
     let states: [Bytes]
     /// The history files and attachment parts.
     var files: SortedMap<FileName, Bytes>
+    /// The state of the coordination group, if the manifest has one.
+    let tree: Bytes?
 
     /// Whether this backup continues the history of `earlier`, and so may replace it.
     func continues(_ earlier: SimulatedBackup) -> Bool {
@@ -49,11 +51,11 @@ struct SimulatedBackup {
             for (group, state) in zip(manifest.groups, states) {
                 snapshots.append(try plan.snapshot(of: group, state: state))
             }
+            snapshots.append(try plan.coordinationSnapshot(of: manifest, state: tree))
         } catch {
             throw Violation("BackupsOpen", "\(error)")
         }
-        for snapshot in snapshots + [plan.coordinationSnapshot()]
-        where plan.voters(of: snapshot.group).contains(node.node) {
+        for snapshot in snapshots where plan.voters(of: snapshot.group).contains(node.node) {
             disk.save(snapshot.encode(), as: snapshot.name)
         }
         for group in manifest.groups where plan.voters(of: group.id).contains(node.node) {
@@ -105,6 +107,8 @@ extension Rewind {
         let struck: ReplicaGroupID? =
             !isHeld && random.chance(0.5) ? random.choice(of: layout.ids) : nil
         var captures = SortedMap<ReplicaGroupID, Capture>()
+        captures[GroupNumbers.coordination] = try capture(
+            GroupNumbers.coordination, withinSeconds: 10)
         var restarted: Int?
         for id in layout.ids.filter(GroupNumbers.storesMessages)
             + layout.ids.filter(GroupNumbers.storesAccounts)
@@ -200,7 +204,20 @@ extension Rewind {
                 "BackupsFitTogether", "notes passed the cut: \(cut.crossPartitionMismatches)")
         }
         let time = VirtualClock.wall(at: cluster.now)
-        let manifest = BackupManifest(cluster: cluster.plans[0].cluster, time: time, groups: groups)
-        return SimulatedBackup(manifest: manifest, states: states, files: files)
+        let tree: Capture? =
+            cut.format.has(.znodesInBackups) ? captures[GroupNumbers.coordination] : nil
+        var coordination: BackupManifest.Group?
+        if let tree {
+            do throws(BackupFailure) {
+                coordination = try BackupManifest.Group.coordination(
+                    at: tree.index, state: tree.state)
+            } catch {
+                throw Violation("BackupsOpen", "\(error)")
+            }
+        }
+        let manifest = BackupManifest(
+            cluster: cluster.plans[0].cluster, time: time, groups: groups,
+            coordination: coordination)
+        return SimulatedBackup(manifest: manifest, states: states, files: files, tree: tree?.state)
     }
 }

@@ -1,22 +1,54 @@
 public import Base
 public import ZooKeeperWire
 
+// Makes the tree with which a restored cluster begins. A `slot` is a znode's index in `tree`.
 extension CoordinationMachine {
-    /// A tree with these persistent znodes, as if the first entry of its log had created them.
+    /// Turns this tree into the first state of a new cluster, as if the entry at `index` had done
+    /// so. What belongs to the old nodes and their clients goes: the sessions, the ephemeral
+    /// znodes, `/rookery`, and the servers in `/zookeeper/config`. The other znodes keep their
+    /// data, ACLs, versions and counters of sequential names.
     ///
-    /// - Precondition: each znode is new, and comes after its parent.
-    public init(group: ReplicaGroupID, znodes: [(path: ZnodePath, data: Bytes)]) {
-        self.init(group: group)
-        applied = AppliedPosition(index: LogIndex(1), time: applied.time)
-        for (path, data) in znodes {
+    /// - Parameter tables: the new cluster's znodes, from `/rookery` down, each after its parent.
+    /// - Precondition: `index` is above every zxid in the tree.
+    public mutating func beginCluster(at index: LogIndex, tables: [(path: ZnodePath, data: Bytes)])
+    {
+        applied = AppliedPosition(index: index, time: WallTime(milliseconds: 0))
+        // The new cluster's terms begin anew. With the old term, no leader could expire a session.
+        expiryTerm = Term.zero
+        sessions = SessionTable()
+        closing = []
+        removeZnodesOfOldCluster()
+        for (path, data) in tables {
             guard let parent = tree.slot(at: path.parent ?? .root), tree.slot(at: path) == nil
             else { unreachable("\(path) exists, or its parent does not") }
             let node = Znode(
                 path: path, data: data, access: .open, kind: .persistent, by: zxid,
                 at: applied.time)
             _ = tree.insert(node, under: parent)
-            tree[parent].childrenCreated += 1
-            tree[parent].childrenChangedBy = zxid
+            tree[parent].childrenCreated &+= 1
+            tree[parent].childrenChangedBy = node.createdBy
+        }
+    }
+
+    private mutating func removeZnodesOfOldCluster() {
+        let change: Zxid = zxid
+        var slots: [UInt32] = [ZnodeTree.root]
+        var next: Int = 0
+        while next < slots.count {
+            slots += tree.children(of: slots[next])
+            next += 1
+        }
+        // In reverse, children come before their parents.
+        for slot in slots.reversed() {
+            let node: Znode = tree[slot]
+            if node.kind.session != nil || ReservedPaths.isReservedForCluster(node.path) {
+                tree.remove(slot)
+                tree[node.parent].childrenChangedBy = change
+            } else if node.path == ReservedPaths.configuration, node.data?.isEmpty == false {
+                tree.setData(Bytes(), in: slot)
+                tree[slot].version = Znode.version(after: node.version)
+                tree[slot].setBy = change
+            }
         }
     }
 }

@@ -195,4 +195,7 @@ extension Feature {
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
     /// got it, unless the cluster confined users to their chats.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
+    /// A backup has the state of the coordination group. Before, it had no znodes, and nodes did
+    /// not know the step that captures them.
+    @inlinable public static var znodesInBackups: Self { Self(since: .eighth) }
 }

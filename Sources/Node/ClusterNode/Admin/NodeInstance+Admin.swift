@@ -7,6 +7,7 @@ import Gateway
 import HistoryStorage
 import Monitoring
 import NodeReplicas
+import Placement
 
 /// Runs the operations of the admin port, and carries out their directives. An operation consists
 /// of *steps* (`AdminSteps`), which return directives and go on when a response arrives.
@@ -226,7 +227,10 @@ extension NodeInstance {
         for directive in backup.takeDirectives() {
             switch directive {
             case .confirm(let group, let number):
-                submit(.counts(of: group), for: .backup(number, group), at: moment)
+                let isTree: Bool = group == GroupNumbers.coordination
+                submit(
+                    isTree ? .treeIndex : .counts(of: group), for: .backup(number, group),
+                    at: moment)
             case .began: record(.backup, .begun)
             case .recordAttempt: recordBackupAttempt(at: moment)
             case .recordCompletion(let connection):

@@ -178,6 +178,8 @@ package struct BackupSource: Sendable {
             return capture(facts.led.filter(GroupNumbers.storesMessages), for: connection)
         case .captureAccounts:
             return capture(facts.led.filter(GroupNumbers.storesAccounts), for: connection)
+        case .captureCoordination:
+            return capture(facts.led.filter { $0 == GroupNumbers.coordination }, for: connection)
         case .state(let group, let offset): return answer(.piece(piece(of: group, from: offset)))
         case .runs(let group):
             guard let flush = lastFlush(of: group) else { return answer(.piece(.missing)) }

@@ -37,5 +37,12 @@ extension BackupManifest {
     /// All files of the backup except the manifest, each once.
     public var contents: [BackupFile] { statesAndRuns + parts.map(BackupFile.init) }
 
-    var statesAndRuns: [BackupFile] { groups.map(\.state) + runs.map(BackupFile.init) }
+    /// The states of all groups, including the coordination group.
+    public var states: [BackupFile] {
+        var states: [BackupFile] = groups.map(\.state)
+        if let coordination { states.append(coordination.state) }
+        return states
+    }
+
+    var statesAndRuns: [BackupFile] { states + runs.map(BackupFile.init) }
 }

@@ -99,6 +99,15 @@ struct BackupFolder {
         }
     }
 
+    /// Checks and decodes the state with the znodes, if the backup has one.
+    func checkTree(of manifest: BackupManifest) throws(ControlFailure) {
+        guard let group = manifest.coordination else { return }
+        try access {
+            try expect([group.stateFile])
+            try group.checkTree(in: try folder.read(group.stateFile.text))
+        }
+    }
+
     /// Throws if one of the files is missing.
     private func expect(_ files: [FileName]) throws {
         let present = Set(try folder.contents())

@@ -23,6 +23,9 @@ struct BackupSession {
     static let waitMaximum = Duration.seconds(60)
     /// How often the step `keep` tells the nodes that this backup still runs.
     static let keepInterval = Duration.seconds(30)
+    /// How long to wait for a leader of the coordination group before all is captured again. Its
+    /// leader may be a node that takes no part in this attempt.
+    private static let electionWait = Duration.seconds(5)
 
     private let endpoints: AdminEndpoints
     /// The random id of the current attempt, which each request carries. `begin` draws a new one.
@@ -107,6 +110,23 @@ struct BackupSession {
                     "\(group) had no leader among the nodes that answer for \(Self.waitMaximum)")
             }
             try pause(.seconds(1))
+        }
+    }
+
+    /// Has the coordination group captured by its leader. Nil if none of the nodes that take part
+    /// leads it, even after the time of an election.
+    mutating func captureCoordination() throws(ControlFailure) -> Source? {
+        let deadline = SystemClock.instant() + Self.electionWait
+        while true {
+            var sources: [Source] = []
+            for (node, status) in try askAll(.captureCoordination) {
+                for capture in status.captures where capture.group == GroupNumbers.coordination {
+                    sources.append(Source(node: node, capture: capture))
+                }
+            }
+            let newest: Source? = sources.max { $0.capture.index < $1.capture.index }
+            if newest != nil || nodes.isEmpty || SystemClock.instant() >= deadline { return newest }
+            try pause(.milliseconds(200))
         }
     }
 

@@ -26,6 +26,9 @@ struct BackupTransfer {
     private var setback = ""
     /// Whether a group of the last capture keeps attachments in a bucket.
     private var usesBucket = false
+    /// Whether the format of the last capture has the znodes in its backups. In an older format,
+    /// the earlier release must be able to restore the backup, and its nodes may still run.
+    private var hasZnodes = false
     /// Which attachments exist and which are in use, in the last capture whose states were all
     /// copied.
     private var attachments = AttachmentCut()
@@ -87,11 +90,17 @@ struct BackupTransfer {
                     + " second or two, see \"clusterctl status\""
                 continue
             }
+            var coordination: BackupManifest.Group?
+            if hasZnodes {
+                coordination = try copyCoordination()
+                guard coordination != nil else { continue }
+            }
             let missing = try history.copy(
                 for: &groups, from: sources, usesBucket: usesBucket, acceptsLoss: acceptsLoss,
                 in: &session)
             let manifest = BackupManifest(
-                cluster: configuration.cluster, time: time, groups: groups)
+                cluster: configuration.cluster, time: time, groups: groups,
+                coordination: coordination)
             guard !missing.isEmpty else { return manifest }
             let mayReplace = target.replaced.map(manifest.mayReplace) ?? true
             let place = mayReplace ? "" : " into a new folder, so that this backup stays"
@@ -153,6 +162,7 @@ struct BackupTransfer {
             groups.append(group)
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
+        hasZnodes = check.format.has(.znodesInBackups)
         // An attachment that a message uses may be missing because the captures do not fit
         // together, or because its owner has deleted it, as in most clusters. A second capture
         // tells the two apart (see `AttachmentCut`). It is not needed if all nodes kept the hold,
@@ -166,6 +176,22 @@ struct BackupTransfer {
         if target.previous != previous { history = HistoryTransfer(to: target) }
         history.known = check.knownHistories
         return groups
+    }
+
+    /// Captures, copies and checks the state with the znodes. Returns nil if the groups must be
+    /// captured again.
+    private mutating func copyCoordination() throws(ControlFailure) -> BackupManifest.Group? {
+        guard let source = try session.captureCoordination() else {
+            setback = "the coordination group had no leader among the nodes that answer"
+            return nil
+        }
+        guard let state = try readState(from: source) else { return nil }
+        let files: BackupFolder = target.files
+        let group: BackupManifest.Group = try files.access {
+            try BackupManifest.Group.coordination(at: source.capture.index, state: state)
+        }
+        try files.access { try files.folder.replace(group.stateFile.text, by: state) }
+        return group
     }
 
     /// Nil if the node has failed.

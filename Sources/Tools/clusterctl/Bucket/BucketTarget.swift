@@ -78,7 +78,7 @@ final class BucketTarget: BackupTarget {
     }
 
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
-        for group in manifest.groups { try store(group.state) }
+        for state in manifest.states { try store(state) }
         try bucket.finishUploads()
         // Fail if a lifecycle rule has archived files that this backup shares with earlier ones.
         try bucket.probe(writer.oldestReusedKeys(of: manifest))

@@ -17,8 +17,8 @@ struct BackupCommand: Command {
         ],
         details: """
             The backup has all that was acknowledged before the command began. It replaces the earlier
-            one in FOLDER only when it is complete, and copies only what FOLDER lacks. It has
-            neither secrets nor the configuration, nor the znodes of ZooKeeper's clients. If a node
+            one in FOLDER only when it is complete, and copies only what FOLDER lacks. It has the
+            znodes of ZooKeeper's clients, but neither secrets nor the configuration. If a node
             fails meanwhile, the backup goes on with the others. It names each file it cannot get.
             A bucket keeps many backups, which share their files. It needs AWS_ENDPOINT_URL,
             AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and may need AWS_REGION and

@@ -138,8 +138,9 @@ struct RestoreCommand: Command {
         _ console: inout some Console
     ) throws(ControlFailure) -> (CutCheck, BackupManifest) {
         let (source, manifest) = (backup.files, backup.manifest)
-        try backup.fetch(manifest.groups.map(\.state))
+        try backup.fetch(manifest.states)
         let cut = try source.open(manifest)
+        try source.checkTree(of: manifest)
         var target: (prefix: RestoredPrefix, bucket: Bucket)?
         if let files {
             try source.access { try cut.expectFit(ofFiles: "\(files)") }
@@ -225,7 +226,9 @@ struct RestoreCommand: Command {
             let state = try source.folder.read(group.stateFile.text)
             try save(try plan.snapshot(of: group, state: state))
         }
-        try save(plan.coordinationSnapshot())
+        var tree: Bytes?
+        if let group = manifest.coordination { tree = try source.folder.read(group.stateFile.text) }
+        try save(try plan.coordinationSnapshot(of: manifest, state: tree))
         for (node, folder) in folders {
             let groups = manifest.groups.filter { plan.voters(of: $0.id).contains(node) }
             let target = DataFolder(folder, layout: layout)

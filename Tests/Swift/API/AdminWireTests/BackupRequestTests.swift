@@ -7,7 +7,7 @@ struct BackupRequestTests {
     static let steps: [BackupRequest.Step] = [
         .begin, .captureMessages, .captureAccounts, .state(group, offset: 1 << 40), .runs(group),
         .run("history-100-a-1-8-b", offset: 0), .keep, .end, .allRuns(group), .completed,
-        .attempted,
+        .attempted, .captureCoordination,
     ]
 
     @Test("each step is read back, and needs the admin token", arguments: steps)

@@ -1,6 +1,7 @@
 import Backup
 import Base
 import ChatTypes
+import Coordination
 import HistoryStorage
 import LogStorage
 import Membership
@@ -11,6 +12,7 @@ import Raft
 import Replication
 import Settings
 import Testing
+import ZooKeeperWire
 
 /// A membership group and one message group, with one chat of anna. The test moves the changes.
 private struct Groups {
@@ -197,8 +199,9 @@ struct RestorePlanTests {
         for (group, state) in zip(cut.manifest.groups, cut.states) {
             snapshots.append(try plan.snapshot(of: group, state: state))
         }
-        snapshots.append(plan.coordinationSnapshot())
-        #expect(snapshots.map(\.index.rawValue) == [50, 50, 1])
+        snapshots.append(try plan.coordinationSnapshot(of: cut.manifest, state: nil))
+        // The tree begins at the backup's time, in microseconds since 2020.
+        #expect(snapshots.map(\.index.rawValue) == [50, 50, 222_163_200_000_000])
         #expect(snapshots.allSatisfy { $0.format == .third })
         #expect(plan.log(of: NodeID(3)).isEmpty)
         var ids: Set<ClusterID> = []
@@ -225,6 +228,71 @@ struct RestorePlanTests {
             }
         }
         #expect(ids.count == 1)
+    }
+}
+
+struct SavedTreeTests {
+    /// A backup whose coordination group has the znode `/settings` at this log index.
+    private func backUp(at index: UInt64) throws -> (manifest: BackupManifest, tree: Bytes) {
+        var machine = CoordinationMachine(group: ReplicaGroupID(0))
+        machine.beginCluster(at: LogIndex(index), tables: [(path: "/settings", data: "blue")])
+        let rules = MachineRules(revision: 3, shardsCount: 1)
+        let tree: Bytes = CapturedState(
+            of: machine, at: LogIndex(index), time: Groups.now, rules: rules
+        ).encode()
+        let saved = try BackupManifest.Group.coordination(at: LogIndex(index), state: tree)
+        let manifest = BackupManifest(
+            cluster: "harbor", time: Groups.now, groups: try Cut().manifest.groups,
+            coordination: saved)
+        return (manifest, tree)
+    }
+
+    private func restore(_ manifest: BackupManifest, tree: Bytes?) throws -> SnapshotFile {
+        let voters: [NodeID] = [NodeID(1)]
+        var plan = RestorePlan(
+            cluster: "harbor",
+            groups: [
+                GroupPlan(id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: voters),
+                GroupPlan(id: ReplicaGroupID(1), kind: .membership, shard: nil, voters: voters),
+                GroupPlan(id: ReplicaGroupID(100), kind: .messages, shard: nil, voters: voters),
+            ])
+        for (group, state) in zip(manifest.groups, try Cut().states) {
+            _ = try plan.snapshot(of: group, state: state)
+        }
+        return try plan.coordinationSnapshot(of: manifest, state: tree)
+    }
+
+    @Test("the manifest lists the tree's file, also after a loss")
+    func listed() throws {
+        let manifest: BackupManifest = try backUp(at: 70).manifest
+        let saved = try #require(manifest.coordination)
+        #expect(try BackupManifest(decoding: manifest.encoded()) == manifest)
+        #expect(manifest.files.contains(saved.stateFile))
+        #expect(BackupManifest.isStateFile(saved.stateFile.text))
+        #expect(manifest.without([]) == manifest)
+    }
+
+    @Test("a restore has the znodes, and its zxids are above those that the old cluster gave out")
+    func restored() throws {
+        let microseconds: UInt64 = 222_163_200_000_000
+        let step: UInt64 = 1 << 32
+        for (saved, first) in [(70, microseconds), (microseconds, microseconds + step)] {
+            let (manifest, tree) = try backUp(at: saved)
+            let snapshot: SnapshotFile = try restore(manifest, tree: tree)
+            #expect(snapshot.index == LogIndex(first))
+            #expect(try restore(manifest, tree: tree).encode() == snapshot.encode())
+            let bytes: Bytes = try #require(snapshot.body.last)
+            let machine = try CoordinationMachine(group: ReplicaGroupID(0), restoring: bytes)
+            #expect(machine.zxid == Zxid(Int64(first)))
+            #expect(try machine.data(at: "/settings", for: []).0 == Bytes("blue"))
+        }
+    }
+
+    @Test("a missing or damaged tree is refused, and not replaced by an empty one")
+    func damaged() throws {
+        let (manifest, tree) = try backUp(at: 70)
+        #expect(throws: BackupFailure.self) { try restore(manifest, tree: nil) }
+        #expect(throws: BackupFailure.self) { try restore(manifest, tree: tree.suffix(from: 1)) }
     }
 }
 
@@ -369,7 +437,8 @@ struct ContinuationTests {
             let stored = try zip(cut.manifest.groups, cut.states).map {
                 try plan.snapshot(of: $0, state: $1).encode()
             }
-            return stored + [plan.coordinationSnapshot().encode()]
+            let tree = try plan.coordinationSnapshot(of: cut.manifest, state: nil)
+            return stored + [tree.encode()]
         }
         #expect(made[0] == made[1])
     }

@@ -192,7 +192,7 @@ struct SplitBackupTests {
             let image = try Self.image(of: try plan.snapshot(of: group, state: state))
             #expect(image.rules.descent == group.descent)
         }
-        let image = try Self.image(of: plan.coordinationSnapshot())
+        let image = try Self.image(of: try plan.coordinationSnapshot(of: manifest, state: nil))
         #expect(image.rules.descent == nil && image.rules.shardsCount == 1)
         let tree = try CoordinationMachine(group: ReplicaGroupID(0), restoring: image.machine)
         func data(_ path: ZnodePath) throws -> Bytes {

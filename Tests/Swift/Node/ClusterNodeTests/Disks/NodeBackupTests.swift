@@ -89,6 +89,15 @@ struct NodeBackupTests {
         #expect(try runs(.allRuns(Self.group)) == listed)
     }
 
+    @Test mutating func `serves the state of the coordination group`() throws {
+        let group: ReplicaGroupID = GroupNumbers.coordination
+        try take(.begin)
+        let status = try BackupStatus.decode(try take(.captureCoordination).body)
+        #expect(status.captures.map(\.group) == [group])
+        try #require(try take(.state(group, offset: 0)).status == BackupRequest.laterStatus)
+        #expect(try take(.state(group, offset: 0)).status == 200)
+    }
+
     @Test mutating func `lets no message take a file while the groups are captured`() throws {
         let id = try cluster.upload(Self.content, by: anna)
         try take(.begin)
