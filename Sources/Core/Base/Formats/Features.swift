@@ -198,4 +198,7 @@ extension Feature {
     /// A message's lifetime begins when it is written, even if its chat's time is far ahead.
     /// Before, it began at the entry's time, so such a message outlived the retention.
     @inlinable public static var writtenTimes: Self { Self(since: .eighth) }
+    /// A backup has the state of the coordination group. Before, it had no znodes, and nodes did
+    /// not know the step that captures them.
+    @inlinable public static var znodesInBackups: Self { Self(since: .eighth) }
 }
