@@ -126,8 +126,9 @@ public struct StopCheck {
 
     // MARK: Starting again
 
-    /// Why these nodes could not join again after a stop. An expired certificate is one reason:
-    /// open connections outlive it, but a node that starts needs new ones.
+    /// Why these nodes could not join again after a stop. An expired certificate is one reason
+    /// while nodes of format 7 connect with certificates: open connections outlive it, but a node
+    /// that starts needs new ones.
     private func restartObstacles(for nodes: [NodeID]) -> [String] {
         let blocked = found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }
         return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)
