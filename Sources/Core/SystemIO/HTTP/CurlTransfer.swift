@@ -1,4 +1,5 @@
 import Base
+import CSystem
 import Glibc
 
 /// One transfer inside libcurl, and what has arrived for it.
