@@ -8,7 +8,8 @@ public enum MembershipReply: Hashable, Sendable {
     /// The device that `openDevice` has created or relabelled.
     case deviceOpened(DeviceID)
     /// The chat exists, and its message group must apply the change `version` before the caller is
-    /// answered. `isNew` is false if an existing chat or member was found.
+    /// answered. `isNew` is false if an existing chat or member was found. Since
+    /// `Feature.reportedChanges` it is also true for a new role, silence, ban, title or setting.
     case pending(chat: ChatID, version: UInt64, isNew: Bool)
     /// The chat exists, and its message group has applied the change `version` at `seq`.
     case settled(chat: ChatID, version: UInt64, seq: SequenceNumber, isNew: Bool)

@@ -54,6 +54,8 @@ public protocol RunningOperation: Sendable {
     /// call is then left out of the audit log, even if its endpoint has `audit: .always`.
     /// `AuditedOperation` reads this when the operation ends.
     var isOwnAffair: Bool { get }
+    /// Whether the call has found its change made already. The audit log then says `unchanged`.
+    var hasChangedNothing: Bool { get }
     mutating func start() -> Step
     /// Returns nil for a failure, a refusal or an unexpected answer, which all operations report in
     /// the same way.
@@ -68,6 +70,7 @@ public protocol RunningOperation: Sendable {
 
 extension RunningOperation {
     var isOwnAffair: Bool { false }
+    var hasChangedNothing: Bool { false }
 
     mutating func next(_ answer: ClusterResponse) -> Step? { nil }
     mutating func next(_ result: OperationWorkResult) -> Step? { nil }

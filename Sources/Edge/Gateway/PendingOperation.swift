@@ -27,7 +27,7 @@ enum PendingOperation: Sendable {
     /// A post on its way through the app's check.
     case check(MessageChecks.Ticket)
     /// The look-up of the author of a deleted message, for the audit log.
-    indirect case deleted(Post, RequestContext)
+    indirect case deleted(Post, RequestContext, outcome: String)
     indirect case download(Download, RequestContext)
     /// The command that stores one part of an uploaded attachment.
     indirect case part(PendingPart, since: Instant)

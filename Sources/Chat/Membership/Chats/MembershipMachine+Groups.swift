@@ -32,6 +32,9 @@ extension MembershipMachine {
             return silence(user, until: end, role: role, in: index, by: acting, into: &effects)
         case (.ban(let user), nil): return ban(user, from: index, by: acting, into: &effects)
         case (.unban(let user), nil):
+            if format.has(.reportedChanges), chats[index].extras.bans[user] == nil {
+                return chats[index].reply(version: chats[index].version, isNew: false)
+            }
             chats[index].extras.bans[user] = nil
             return .recorded
         case (.createInvite(let invite, let key), nil):
@@ -65,6 +68,7 @@ extension MembershipMachine {
         _ index: Int, _ edit: GroupEdit, by actor: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         if let field = edit.invalidField { return .refused(.invalidField(field.name)) }
+        let before = chats[index].version
         var settings = edit.settings
         if let change = settings.data {
             settings.data = (chats[index].extras.settings.data ?? .empty).merging(change)
@@ -79,7 +83,8 @@ extension MembershipMachine {
         if changed != GroupSettings() {
             _ = decide(.settings(changed), by: actor, in: index, into: &effects)
         }
-        return chats[index].reply(version: chats[index].version, isNew: false)
+        let isNew = format.has(.reportedChanges) && chats[index].version != before
+        return chats[index].reply(version: chats[index].version, isNew: isNew)
     }
 
     private mutating func silence(
@@ -97,6 +102,7 @@ extension MembershipMachine {
             }
             guard makeRoomForSilence(of: user, in: index) else { return .refused(.limitReached) }
         }
+        let before = chats[index].version
         let reply = setMember(user, role: role, in: chats[index].chat, by: actor, into: &effects)
         if case .refused = reply { return reply }
         if wanted != chats[index].extras.silences[user] {
@@ -106,7 +112,8 @@ extension MembershipMachine {
             chats[index].setRole(.member, at: member)
             _ = decide(.silence(user, until: end), by: actor.user, in: index, into: &effects)
         }
-        return chats[index].reply(version: chats[index].members[member].roleVersion, isNew: false)
+        let isNew = format.has(.reportedChanges) && chats[index].version != before
+        return chats[index].reply(version: chats[index].members[member].roleVersion, isNew: isNew)
     }
 
     /// Returns whether the chat can store a silence for this user.
@@ -132,6 +139,7 @@ extension MembershipMachine {
                 mayRemove(role, by: own)
             else { return .refused(.notAllowed) }
         }
+        let isNew = format.has(.reportedChanges) && chats[index].extras.bans[user] == nil
         if chats[index].extras.bans[user] == nil {
             guard chats[index].extras.bans.count < GroupExtras.bansMaximum else {
                 return .refused(.limitReached)
@@ -141,9 +149,11 @@ extension MembershipMachine {
             chats[index].extras.ban(user, asStranger: isStranger, at: applied.time)
         }
         chats[index].endInvites(of: user)
-        if let member = chats[index].memberIndex(of: user) {
-            return remove(at: member, from: index, as: .ban(user), by: actor.user, into: &effects)
+        guard let member = chats[index].memberIndex(of: user) else {
+            return chats[index].reply(version: chats[index].version, isNew: isNew)
         }
-        return chats[index].reply(version: chats[index].version, isNew: false)
+        let reply = remove(at: member, from: index, as: .ban(user), by: actor.user, into: &effects)
+        guard case .pending(let chat, let version, _) = reply else { return reply }
+        return .pending(chat: chat, version: version, isNew: format.has(.reportedChanges))
     }
 }

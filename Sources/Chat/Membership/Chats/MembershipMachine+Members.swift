@@ -42,7 +42,8 @@ extension MembershipMachine {
             giveRole(.admin, to: owner, in: index, by: actor.user, into: &effects)
         }
         giveRole(role, to: user, in: index, by: actor.user, into: &effects)
-        return chats[index].reply(version: chats[index].version, isNew: false)
+        return chats[index].reply(
+            version: chats[index].version, isNew: format.has(.reportedChanges))
     }
 
     private mutating func add(

@@ -195,4 +195,7 @@ extension Feature {
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
     /// got it, unless the cluster confined users to their chats.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
+    /// The reply to a command about a chat's roles, bans or settings says whether it has changed
+    /// anything. Before, it did not, so the audit log recorded every such command as done.
+    @inlinable public static var reportedChanges: Self { Self(since: .eighth) }
 }

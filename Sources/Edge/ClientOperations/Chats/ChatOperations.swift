@@ -61,6 +61,7 @@ struct PutMember: Operation {
         body: .object("MemberRequest", ["role?": .role, "silenced_until?": .time]),
         answers: [200: .memberAnswer], errors: [.notMember])
     private let command: MembershipCommand
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
@@ -87,7 +88,11 @@ struct PutMember: Operation {
     }
 
     func start() -> Step { .ask(.decide(command)) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.changedMembers }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        hasChangedNothing = answer.isSettledAlready
+        return answer.changedMembers
+    }
 }
 
 struct RemoveMember: Operation {
@@ -105,13 +110,17 @@ struct RemoveMember: Operation {
     /// Whether the caller is leaving the chat. That is no moderation, and stays out of the audit
     /// log.
     let isOwnAffair: Bool
+    private let isBan: Bool
+    /// Only a ban can succeed without a change. Removing somebody who is no member is refused.
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
         let isByKey = request.managesChats(with: .members)
         let time = try request.importTime()
         isOwnAffair = user == request.user
-        if try request.query.flag("ban") {
+        isBan = try request.query.flag("ban")
+        if isBan {
             command = .group(request.groupCommand(.ban(user), in: chat, at: time))
         } else if isByKey || time != nil {
             command = .group(request.groupCommand(.removeMember(user), in: chat, at: time))
@@ -125,6 +134,7 @@ struct RemoveMember: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if let end { return settlement?.next(answer) ?? end }
+        hasChangedNothing = isBan && answer.isSettledAlready
         end = answer.changedMembers
         return end.map { settlement?.start() ?? $0 }
     }
@@ -139,6 +149,11 @@ extension ClusterResponse {
         } else {
             []
         }
+    }
+
+    /// Whether a command about a chat has found its change made already.
+    var isSettledAlready: Bool {
+        if case .membership(.settled(_, _, _, let isNew)) = self { !isNew } else { false }
     }
 
     /// The last step if the change of members has taken effect; otherwise nil.

@@ -22,6 +22,7 @@ struct ExplainedOperation: RunningOperation {
     }
 
     var isOwnAffair: Bool { operation.isOwnAffair }
+    var hasChangedNothing: Bool { operation.hasChangedNothing }
 
     mutating func start() -> Step { recording(operation.start()) }
 

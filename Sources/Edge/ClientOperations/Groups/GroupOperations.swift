@@ -32,6 +32,7 @@ struct EditGroup: Operation {
     private var mayBeDirect: Bool
     /// Whether the call stays out of the audit log: see `mayBeDirect`.
     private(set) var isOwnAffair = false
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let chat: ChatID = try request.id()
@@ -61,6 +62,7 @@ struct EditGroup: Operation {
         }
         guard claims.isDone else { return claims.next(answer) ?? start() }
         guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
+        hasChangedNothing = answer.isSettledAlready
         var body = GroupEditAnswer(seq: seq)
         body.expireSeconds = expireSeconds
         return .end(.body(status: 200, body.encoded()))
@@ -260,13 +262,18 @@ struct LiftBan: Operation {
         "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract("liftBan", answers: [204: .nothing])
     private let command: GroupCommand
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         command = request.groupCommand(.unban(try request.id(1)), in: try request.id(0))
     }
 
     func start() -> Step { .ask(.decide(.group(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        hasChangedNothing = answer.isSettledAlready
+        return hasChangedNothing ? .end(.noContent) : answer.endIfApplied
+    }
 }
 
 extension ClusterResponse {

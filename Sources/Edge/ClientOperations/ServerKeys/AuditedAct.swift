@@ -1,4 +1,5 @@
 public import Base
+public import ChatWire
 
 /// What a call has done, for the audit log. The gateway adds who the caller is.
 public struct AuditedAct: Sendable {
@@ -10,5 +11,11 @@ public struct AuditedAct: Sendable {
 
     public init(_ action: String, as user: UserID, result: String) {
         (self.action, self.user, self.result) = (action, user, result)
+    }
+
+    /// The result of a call that has failed, but may take effect; nil if it surely does not.
+    public static func unknownResult(after report: ErrorReport) -> String? {
+        guard report.isOutcomeUnknown else { return nil }
+        return "unknown: " + (report.code == .timeout ? "no answer in time" : "internal error")
     }
 }

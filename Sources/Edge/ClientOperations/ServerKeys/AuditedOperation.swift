@@ -13,6 +13,8 @@ struct AuditedOperation: RunningOperation {
     private let action: String
     private let user: UserID
     private let isFromKey: Bool
+    /// Whether the membership groups' replies say if a command has changed something.
+    private let knowsChanges: Bool
 
     /// Nil if the endpoint is not audited for this caller.
     init?(
@@ -28,6 +30,7 @@ struct AuditedOperation: RunningOperation {
         let isCreation = endpoint.segments.count == 1
         let details = isCreation ? [] : Self.details(of: type, request)
         action = ([Self.path(of: endpoint, request)] + details).joined(separator: " ")
+        knowsChanges = request.format.has(.reportedChanges)
         (self.operation, user, isFromKey) = (operation, request.user, request.isFromKey)
     }
 
@@ -54,10 +57,8 @@ struct AuditedOperation: RunningOperation {
 
     /// The result for the audit log; nil if the call needs no record.
     private func outcome(of result: OperationResult) -> String? {
-        if case .refused(let report) = result {
-            guard report.isOutcomeUnknown else { return nil }
-            return "unknown: " + (report.code == .timeout ? "no answer in time" : "internal error")
-        }
+        if case .refused(let report) = result { return AuditedAct.unknownResult(after: report) }
+        if knowsChanges, operation.hasChangedNothing { return "unchanged" }
         guard [CreateUser.endpoint.route, CreateChat.endpoint.route].contains(action) else {
             return "done"
         }

@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import ChatWire
 import ClientOperations
 import ClusterRequests
 import MembershipWire
@@ -28,15 +29,20 @@ extension GatewayInstance {
         return context
     }
 
-    /// Audits a command that has removed another user's reaction or deleted a message. For a
-    /// deletion it first asks whose message that was, and `deletedFound` gets the answer.
-    mutating func audit(_ removal: Post, _ answer: ClusterResponse, for context: RequestContext) {
-        guard case .message(.posted(let posted)) = answer, !posted.isDuplicate,
-            let target = removal.extras?.amendment?.target
-        else { return }
+    /// Audits a command that has, or may have, removed another user's reaction or deleted a
+    /// message. For a deletion it first asks whose message that was, and `deletedFound` gets the
+    /// answer.
+    mutating func audit(_ removal: Post, _ result: OperationResult, for context: RequestContext) {
+        var outcome: String?
+        if case .sent(let receipt) = result, !receipt.isDuplicate { outcome = "done" }
+        if case .refused(let report) = result { outcome = AuditedAct.unknownResult(after: report) }
+        // After a timeout, no chat has checked the target.
+        guard let outcome, let target = removal.extras?.amendment?.target, target > .zero else {
+            return
+        }
         if let reactor = removal.reactor {
             let action = "remove a reaction of \(reactor) to \(removal.chat):\(target.digits)"
-            return audit(AuditedAct(action, as: removal.sender, result: "done"), for: context)
+            return audit(AuditedAct(action, as: removal.sender, result: outcome), for: context)
         }
         // A server key is no member, so its query for a page of messages would be refused. For a
         // key, ask for the entry itself.
@@ -46,23 +52,21 @@ extension GatewayInstance {
             removal.extras?.key == nil
             ? .page(chat: removal.chat, user: removal.sender, anchor: .at(target), limit: 1)
             : .entries([span])
-        ask(.query(query, chat: removal.chat), .deleted(removal, context))
+        ask(.query(query, chat: removal.chat), .deleted(removal, context, outcome: outcome))
     }
 
     /// Takes the look-up of a deleted message, and audits the deletion unless its author made it.
     mutating func deletedFound(
-        _ answer: ClusterResponse, by deletion: Post, for context: RequestContext
+        _ answer: ClusterResponse, by deletion: Post, outcome: String, for context: RequestContext
     ) {
         guard let target = deletion.extras?.amendment?.target else { return }
         var author: UserID?
         if case .page(.page(let entries, _)) = answer { author = entries.first?.from }
         if case .page(.entries(let found)) = answer { author = found.first?.entry.from }
-        // Deleting one's own message is not audited. If the author is unknown, assume that a user
-        // has deleted their own message, and a key somebody else's.
-        guard author != deletion.sender, author != nil || context.keyName != nil else {
-            return
-        }
+        // Deleting one's own message is not audited. Without an author it may have been somebody
+        // else's, so it is.
+        guard author != deletion.sender else { return }
         let action = "delete \(deletion.chat):\(target.digits)" + (author.map { " of \($0)" } ?? "")
-        audit(AuditedAct(action, as: deletion.sender, result: "done"), for: context)
+        audit(AuditedAct(action, as: deletion.sender, result: outcome), for: context)
     }
 }

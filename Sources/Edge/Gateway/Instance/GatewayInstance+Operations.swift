@@ -184,10 +184,12 @@ extension GatewayInstance {
             settle(holds, after: result)
             finish(context, result)
         case .deletion(let post, let context, let since):
-            audit(post, answer, for: context)
-            finish(context, posted(answer, since: since))
+            let result = posted(answer, since: since)
+            audit(post, result, for: context)
+            finish(context, result)
         case .check(let ticket): carryOut(checks.answered(ticket, answer, at: now.monotonic))
-        case .deleted(let post, let context): deletedFound(answer, by: post, for: context)
+        case .deleted(let post, let context, let outcome):
+            deletedFound(answer, by: post, outcome: outcome, for: context)
         case .download(let download, let context): partFound(answer, for: download, context)
         case .part(let part, let since): partAnswered(answer, for: part, since: since)
         case .refusal(let report, let context): release(report, after: answer, for: context)

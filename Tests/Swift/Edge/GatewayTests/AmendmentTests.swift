@@ -108,6 +108,17 @@ struct AmendmentTests {
         #expect(posts(in: rig).map(\.body.text) == ["next"])
     }
 
+    @Test func `a deletion that times out is audited as unknown`() throws {
+        var rig = Rig()
+        let client = try rig.session(Rig.user(0))
+        send(#""op":"delete","seq":4"#, on: client, in: &rig)
+        rig.answer(.failed(.timeout))
+        // The look-up of the author fails too.
+        rig.answer(.failed(.timeout))
+        #expect(rig.audited.map(\.action) == ["delete c7:4"])
+        #expect(rig.audited.map(\.result) == ["unknown: no answer in time"])
+    }
+
     @Test func `an admin's removal of a reaction is audited`() throws {
         var rig = Rig()
         let client = try rig.session(Rig.user(0))

@@ -270,6 +270,24 @@ struct RoleTests {
         #expect(try scene.newAuditEntries().map(\.action) == ["PATCH \(chat) slow_s=5"])
     }
 
+    @Test("a call that finds its change made is not audited as done")
+    func unchanged() throws {
+        var scene = try RoleScene()
+        let (owner, chat) = (try scene.person(.owner), "/v1/chats/\(scene.group.digits)")
+        let user: String = try scene.person(.member).user.digits
+        let calls: [(String, String)] = [
+            ("PATCH \(chat)", #"{"slow_s":7}"#),
+            ("PUT \(chat)/members/\(user)", #"{"role":"admin"}"#),
+            ("DELETE \(chat)/members/\(user)?ban=true", ""), ("DELETE \(chat)/bans/\(user)", ""),
+        ]
+        for (call, body) in calls {
+            for result in ["done", "unchanged"] {
+                try scene.cluster.perform(call, body, by: owner)
+                #expect(try scene.newAuditEntries().first?.result == result, "\(call)")
+            }
+        }
+    }
+
     @Test("an admin who removes all of their own messages is no moderator")
     func ownMessages() throws {
         var scene = try RoleScene()
