@@ -276,6 +276,8 @@ extension PlantedFault {
             )
         case .mutedChatNotified:
             (.plan("live"), "HooksGetEverything", "muted chats cause no notifications")
+        case .failedEntrySkipped:
+            (.plan("live"), "HooksGetEverything", "a hook's position passes only accepted entries")
         case .keyOutlivesRevocation:
             (.plan("keys"), "RevokedStaysOut", "a revoked key fails on open connections, too")
         case .ephemeralsOutliveTheirSession:

@@ -225,7 +225,8 @@ class ChatExpiry(Scene):
         hooks[0]["url"] = url + "open"
         cluster.save()
         cluster.restart()
-        wait_until("the events", lambda: f"{chat}-{head}" in [one["event"] for one in hook.events])
+        wait_until("the events", lambda: any(
+            one["event"].startswith(f"{chat}-{head}-") for one in hook.events))
         self.assertNotIn(SECRET, json.dumps(hook.events))
         self.assertTrue(all(event["entry"]["expired"] for event in hook.events))
         self.assert_hidden()

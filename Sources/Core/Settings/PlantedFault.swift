@@ -170,6 +170,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A gateway does not fetch the changes of a user's account that it has missed.
     case ownChangesForgotten
     case mutedChatNotified
+    /// A hook's position passes an entry that the hook has not accepted.
+    case failedEntrySkipped
     case keyOutlivesRevocation
 
     // MARK: The coordination tree

@@ -9,7 +9,7 @@ import Settings
 /// It finds the chats with new entries, reads the entries, posts them, and moves the hook's
 /// position past them. The position says how far the hook has got in each chat, and the group
 /// stores it. If the hook fails, the position moves only past the accepted entries, and the chat is
-/// tried again after a pause.
+/// tried again after a pause. The position passes no other entry, unless no node wants it.
 struct EntryReader: HookReader {
     /// Entries of one chat that are on their way to the hook.
     private struct Posting: Sendable {
@@ -21,6 +21,8 @@ struct EntryReader: HookReader {
 
     /// The least time between two searches for new entries.
     private static let interval: Duration = .milliseconds(20)
+    /// The time after which a chat that waits for the nodes to agree is read again.
+    private static let disagreementDelay: Duration = .seconds(2)
 
     /// The kinds of event that the hook wants.
     private let kinds: [String]
@@ -29,7 +31,8 @@ struct EntryReader: HookReader {
     private var isReading = false
     /// The chats whose events `HookDispatcher` is sending.
     private var posting: [ChatID: Posting] = [:]
-    /// The chats that wait for a retry, because the hook or the read of their entries has failed.
+    /// The chats that wait for a retry, because the hook or the read of their entries has failed,
+    /// or because another node may want their next entry.
     private var held = HeldChats()
     /// For chats in `held`, the entries that the hook has accepted. The position moves past them
     /// when the wait is over.
@@ -78,7 +81,7 @@ struct EntryReader: HookReader {
                 let time = now.monotonic + HookOutput.retryDelay
                 return spans.forEach { held.hold($0.chat, until: time) }
             }
-            post(found[...], of: spans, into: &output)
+            post(found[...], of: spans, at: now.monotonic, into: &output)
         case .batch: unreachable("entries have no batches")
         }
     }
@@ -86,18 +89,27 @@ struct EntryReader: HookReader {
     /// Makes events of the entries. The group's answer has a size limit, so `found` may end before
     /// the spans do. The next search for new entries then continues from there.
     private mutating func post(
-        _ found: ArraySlice<FoundEntry>, of spans: [ChatSpan], into output: inout HookOutput
+        _ found: ArraySlice<FoundEntry>, of spans: [ChatSpan], at now: Instant,
+        into output: inout HookOutput
     ) {
         var rest = found
         if let last = found.last { chats.continueSearch(after: last.chat) }
         for var span in spans {
-            let entries = rest.prefix { $0.chat == span.chat }
+            var entries: ArraySlice<FoundEntry> = rest.prefix { $0.chat == span.chat }
             guard !rest.isEmpty else {
                 chats.release(span.chat)
                 continue
             }
             rest = rest.dropFirst(entries.count)
             if rest.isEmpty, let last = entries.last { span.through = last.entry.seq }
+            if !output.doNodesAgree, let end = entries.firstIndex(where: { isLeftOut($0) }) {
+                entries = entries[..<end]
+                guard let last = entries.last else {
+                    held.hold(span.chat, until: now + Self.disagreementDelay)
+                    continue
+                }
+                span.through = last.entry.seq
+            }
             // History that was imported from another messenger causes no events.
             let wanted = entries.filter { kinds.contains($0.kindName) && !$0.entry.isImported }
             guard !wanted.isEmpty else {
@@ -109,12 +121,21 @@ struct EntryReader: HookReader {
         }
     }
 
+    /// Whether this node does not list the entry's kind, though another node could.
+    private func isLeftOut(_ found: FoundEntry) -> Bool {
+        let kind = found.kindName
+        return !kinds.contains(kind) && HookSettings.entryKinds.contains(kind)
+            && !found.entry.isImported
+    }
+
     /// Records the outcome of one event. `.again` means that it must be retried, so the position
     /// may move only up to the entry before it.
     mutating func settle(_ event: HookEvent, as fate: HookEvent.Fate, at now: Instant) {
         guard var open = posting.removeValue(forKey: event.chat) else {
             unreachable("\(event.chat) has no events under way")
         }
+        var fate = fate
+        if isPlanted(.failedEntrySkipped) { fate = .done }
         if case .again(let time) = fate {
             open.span.through = min(open.span.through, SequenceNumber(event.seq.rawValue - 1))
             open.retryAt = max(time, open.retryAt ?? time)

@@ -20,7 +20,7 @@ public struct PushServiceState: Sendable {
 public struct HookState: Sendable {
     public let hook: HookSettings
     public let isFailing: Bool
-    /// Whether all requests have failed for ten minutes. The hook's events wait.
+    /// Whether all requests, or those with one entry or report, have failed for ten minutes.
     public let isParked: Bool
     /// The most recent failure, even if requests have succeeded since.
     public let failure: HookFailure?
@@ -61,6 +61,7 @@ public struct HookDestination: Sendable {
     var queues: [HookQueue]
     /// The events that wait for a look-up of the app's own ids of their users and chats.
     var awaitingIDs = ExternalIDQueue()
+    var refused = RefusedEvents()
     /// The names of the routes, for operators.
     private let routes: [String]
     private var counts: PushServiceState?
@@ -71,7 +72,7 @@ public struct HookDestination: Sendable {
     /// Like `hookTokens`, for each queue of a push service.
     private var serviceTokens: [RefusedServiceTokens] = []
     private var lastFailure: HookFailure?
-    /// The last event that was given up because the hook kept refusing it.
+    /// The last notification that was given up because the hook kept refusing it.
     private var lastSkipped: HookObservation?
     /// The group of the last request that had events. Log lines about an empty request name it.
     private var lastGroup = ReplicaGroupID(0)
@@ -136,6 +137,7 @@ public struct HookDestination: Sendable {
         switch answer {
         case .status(200..<300, _):
             end(sent, at: now, into: &seen)
+            refused.recordSuccess(of: sent.items)
             lastFailure?.isFollowedBySuccess = true
             hookTokens.recordSuccess(for: sent.receivers.map(\.device), sent: sent.time, at: now)
             return []
@@ -163,6 +165,11 @@ public struct HookDestination: Sendable {
             seen.append(.parked(answer))
         } else if failure.cause != .token {
             seen.append(.failed(answer))
+        }
+        if sent.items.count == 1, sent.receivers.isEmpty, failure.cause != .unreached,
+            refused.record(answer, to: sent.items[0], at: now)
+        {
+            seen.append(.parkedAt(event: sent.items[0].event.id, answer))
         }
         if isSkipped {
             seen.append(.skipped(event: sent.items[0].event.id, answer))
@@ -226,18 +233,20 @@ public struct HookDestination: Sendable {
         let isFailing =
             lastFailure?.isFollowedBySuccess == false && queues[0].retries.failingSince != nil
         return HookState(
-            hook: hook, isFailing: isFailing, isParked: queues[0].retries.isParked,
+            hook: hook, isFailing: isFailing,
+            isParked: queues[0].retries.isParked || refused.parked != nil,
             failure: lastFailure)
     }
 
     /// The problem to show to operators while the hook is parked.
     var parked: String? {
+        if let event = refused.parked { return event.logLine(ofHook: name).text }
         guard hook != nil, queues[0].retries.isParked else { return nil }
         let answer = HookAnswer.none(queues[0].retries.lastFailure)
         return HookObservation.parked(answer).logLine(ofHook: name).text
     }
 
-    /// The problem to show to operators after an event was given up.
+    /// The problem to show to operators after a notification was given up.
     var skipped: String? { lastSkipped?.logLine(ofHook: name).text }
 
     func service(at now: Instant) -> PushServiceState? {

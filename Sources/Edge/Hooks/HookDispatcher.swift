@@ -66,7 +66,14 @@ public struct HookDispatcher: Sendable {
         case externalIDs(destination: Int)
     }
 
+    private static let comparisonInterval: Duration = .seconds(1)
+
     private var destinations: [HookDestination]
+    /// Whether a hook gets some kinds of entry, and not others.
+    private let leavesKindsOut: Bool
+    /// Whether all registered nodes had this node's hooks at the last comparison.
+    private var doNodesAgree = false
+    private var nextComparison = Instant(nanoseconds: .min)
     /// The membership and message groups that this node leads.
     private var groups: [ReplicaGroupID] = []
     /// The membership group that stores users' abuse reports.
@@ -99,6 +106,10 @@ public struct HookDispatcher: Sendable {
             hooks.map { HookDestination($0, beside: push) }
             + push.providers.map { HookDestination($0, under: push) }
         queueDeadlines = destinations.map { _ in nil }
+        leavesKindsOut = hooks.contains { (hook: HookSettings) -> Bool in
+            let listed = HookSettings.entryKinds.filter { hook.events.contains($0) }
+            return !listed.isEmpty && listed.count < HookSettings.entryKinds.count
+        }
     }
 
     public var isEmpty: Bool { destinations.isEmpty }
@@ -118,10 +129,18 @@ public struct HookDispatcher: Sendable {
             .compactMap { ($0 as? EntryReader)?.backlog?.name }
     }
 
+    /// Whether the node should compare its hooks with those of the other nodes, and call
+    /// `recordComparison`. Another node may want a kind of entry that this node leaves out.
+    public func needsComparison(at now: Instant) -> Bool { leavesKindsOut && nextComparison <= now }
+
+    public mutating func recordComparison(isEqual: Bool, at now: Instant) {
+        (doNodesAgree, nextComparison) = (isEqual, now + Self.comparisonInterval)
+    }
+
     // MARK: For operators
 
     public var hookStates: [HookState] { destinations.compactMap(\.hookState) }
-    /// A line for each hook whose requests have all failed for ten minutes.
+    /// A line for each hook that has failed for ten minutes, at all requests or at one event.
     public var parked: [String] { destinations.compactMap(\.parked) }
     public var problems: [String] { parked + destinations.compactMap(\.skipped) }
 
@@ -190,6 +209,7 @@ public struct HookDispatcher: Sendable {
         case .reader(let id, let question, _):
             guard let index = index(of: id) else { return }
             var output = HookOutput(queryDeferral: queryDeferral)
+            output.doNodesAgree = doNodesAgree
             running[index].reader.take(answer, to: question, at: now, into: &output)
             running[index].isActive = true
             carryOut(output, of: index, at: now.monotonic)
@@ -250,6 +270,7 @@ public struct HookDispatcher: Sendable {
         running.removeAll { $0.needsLeadership && !isRead($0.group) }
         if running.count < count {
             for index in destinations.indices {
+                destinations[index].refused.keep(running.map(\.id))
                 for queue in destinations[index].queues.indices {
                     destinations[index].queues[queue].keep(running.map(\.id), at: now.monotonic)
                 }

@@ -70,6 +70,8 @@ package struct HookEvent: Sendable {
     let seq: SequenceNumber
     /// The user and device of a notification; nil for other events.
     let receiver: Receiver?
+    /// What the id ends with: see `ChatEntry.eventDigest`.
+    private var digest: UInt64?
     private(set) var payload: Payload
     /// When the content in the payload expires.
     var expires: WallTime?
@@ -97,7 +99,7 @@ package struct HookEvent: Sendable {
     }
 
     /// The event's id. It is the same in each retry, so that receivers can detect duplicates.
-    package var id: String { Self.id(chat, seq, receiver) }
+    package var id: String { Self.id(chat, seq, receiver, digest: digest) }
 
     var document: Bytes? { if case .document(let bytes) = payload { bytes } else { nil } }
 
@@ -106,23 +108,28 @@ package struct HookEvent: Sendable {
         if let document { payload = .document(subjects.adding(ids, to: document)) }
     }
 
-    private static func id(_ chat: ChatID, _ seq: SequenceNumber, _ receiver: Receiver?) -> String {
+    private static func id(
+        _ chat: ChatID, _ seq: SequenceNumber, _ receiver: Receiver?, digest: UInt64?
+    ) -> String {
         let entry = "\(chat == ChatID(0) ? HookSettings.report : chat.digits)-\(seq.rawValue)"
-        guard let receiver else { return entry }
+        let end: String = digest.map { "-" + HexDigits.encode($0) } ?? ""
+        guard let receiver else { return entry + end }
         let device = receiver.device.device.digits
         if let request = receiver.friendRequest {
             return "friend-\(request.sender.digits)-\(request.time.milliseconds)-\(device)"
         }
-        return "\(entry)-\(device)"
-            + (receiver.madeAt.map { "-\($0.milliseconds)" } ?? "")
-            + (receiver.isSilent ? "-unread" : "")
+        let time: String = receiver.madeAt.map { "-\($0.milliseconds)" } ?? ""
+        return "\(entry)-\(device)\(time)\(receiver.isSilent ? "-unread" : end)"
     }
 }
 
 // The events as JSON for hooks, as the manual's `hooks.md` describes them.
 extension HookEvent {
     init(_ found: FoundEntry) {
-        self.init(found.kindName, at: found.entry.seq, in: found.chat, for: nil) { json in
+        self.init(
+            found.kindName, at: found.entry.seq, in: found.chat, for: nil,
+            digest: found.entry.eventDigest
+        ) { json in
             json.key("entry")
             json.raw(found.document)
         }
@@ -144,7 +151,10 @@ extension HookEvent {
         _ message: NoticeMessage, in chat: ChatID, from name: String, for receiver: Receiver,
         total: UInt64?
     ) {
-        self.init(HookSettings.notify, at: message.entry.seq, in: chat, for: receiver) { json in
+        self.init(
+            HookSettings.notify, at: message.entry.seq, in: chat, for: receiver,
+            digest: message.entry.eventDigest
+        ) { json in
             json.member("unread_total", ifAny: total)
             if receiver.isRequest { json.member("request", true) }
             json.member("name", name)
@@ -157,10 +167,16 @@ extension HookEvent {
         subjects = EventSubjects(chat: chat, from: message.entry.from, user: receiver.user)
     }
 
-    init(_ invitation: PushNotice.Invitation, for receiver: Receiver, total: UInt64?) {
+    /// - Parameter digest: the `eventDigest` of the join; nil for a friend request.
+    init(
+        _ invitation: PushNotice.Invitation, for receiver: Receiver, total: UInt64?, digest: UInt64?
+    ) {
         let group = invitation.group
         let kind = group == nil ? HookSettings.friendRequest : HookSettings.added
-        self.init(kind, at: group?.seq ?? .zero, in: group?.chat ?? ChatID(0), for: receiver) {
+        self.init(
+            kind, at: group?.seq ?? .zero, in: group?.chat ?? ChatID(0), for: receiver,
+            digest: digest
+        ) {
             json in
             json.member("unread_total", ifAny: total)
             json.member("sender", invitation.sender.digits)
@@ -186,11 +202,11 @@ extension HookEvent {
 
     private init(
         _ kind: String, at seq: SequenceNumber, in chat: ChatID, for receiver: Receiver?,
-        rest: (inout JSONWriter) -> Void
+        digest: UInt64? = nil, rest: (inout JSONWriter) -> Void
     ) {
         var json = JSONWriter(reserving: 512)
         json.beginObject()
-        json.member("event", Self.id(chat, seq, receiver))
+        json.member("event", Self.id(chat, seq, receiver, digest: digest))
         json.member("kind", kind)
         if let receiver {
             json.member("user", receiver.user.digits)
@@ -202,5 +218,20 @@ extension HookEvent {
         rest(&json)
         json.endObject()
         self.init(chat: chat, seq: seq, receiver: receiver, payload: .document(json.take()))
+        self.digest = digest
+    }
+}
+
+extension ChatEntry {
+    /// What the ids of this entry's events end with. After a restore, a new entry gets the `seq` of
+    /// a lost one, but another digest. So a receiver does not drop it as a duplicate.
+    ///
+    /// Nil for an entry from before `Feature.headerDigests`, whose digest is the chain. A node of
+    /// an earlier release may have sent that entry already, and a retry must have the same id.
+    var eventDigest: UInt64? {
+        let header: UInt64 = EncodedEntry(self).content.withUnsafeBytes {
+            EntryDigest.headerDigest(of: $0, at: seq)
+        }
+        return header == digest ? digest : nil
     }
 }

@@ -9,9 +9,11 @@ public enum HookObservation: Hashable, Sendable {
     case failed(HookAnswer)
     /// All requests to the hook have failed for ten minutes. Its events wait.
     case parked(HookAnswer)
+    /// The hook has refused this entry or report for ten minutes. The events behind it wait.
+    case parkedAt(event: String, HookAnswer)
     /// A parked hook has accepted a request.
     case recovered
-    /// The hook has refused this event for a long time, while it accepted others.
+    /// The hook has refused this notification for a long time, while it accepted others.
     case skipped(event: String, HookAnswer)
     /// A notification has failed, and will be retried. The string is the reason.
     case pushFailed(String)
@@ -39,6 +41,13 @@ public enum HookObservation: Hashable, Sendable {
                 "hooks.parked",
                 "hook \(name) is parked after 10 minutes of failures, its events wait: \(answer)",
                 .hook(name), .reason("\(answer)"))
+        case .parkedAt(let event, let answer):
+            .error(
+                "hooks.parked",
+                "hook \(name) is parked at event \(event), which it has refused for 10 minutes:"
+                    + " \(answer)",
+                .hook(name), .reason("\(answer)")
+            ).oncePerMinute
         case .recovered: .info("hooks.recovered", "hook \(name) accepts events again", .hook(name))
         case .skipped(let event, let answer):
             .error(

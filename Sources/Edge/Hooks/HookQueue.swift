@@ -192,7 +192,7 @@ package struct HookQueue: Sendable {
         end(items) { _ in .done }
     }
 
-    /// Ends a request that has failed. Returns whether its only event is now skipped for good.
+    /// Ends a request that has failed. Returns whether it had a notification that is now given up.
     package mutating func failed(
         _ items: [Item], by failure: HookRetries.Failure, sent: Instant, at now: Instant
     ) -> Bool {
@@ -200,7 +200,7 @@ package struct HookQueue: Sendable {
         let retries = retries
         end(items) { isSkipped ? .done : .again(max(now, retries.retryTime(of: $0.event.lane))) }
         // Give back the later entries of these chats too, so that they cannot overtake.
-        let ordered = Set(items.filter { $0.event.receiver == nil && !isSkipped }.map(\.line))
+        let ordered = Set(items.filter { $0.event.receiver == nil }.map(\.line))
         if retries.pausedUntil > now || !ordered.isEmpty {
             giveBack(at: now) { id, _ in retries.pausedUntil > now || ordered.contains(id) }
         }

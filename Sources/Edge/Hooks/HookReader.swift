@@ -70,6 +70,8 @@ struct HookOutput: Sendable {
     /// The longest time for which nodes delay a deferrable query, to send it together with other
     /// traffic.
     let queryDeferral: Duration
+    /// Whether all registered nodes are known to have the same hooks. It is set for `take`.
+    var doNodesAgree = false
     var requests: [(question: HookQuestion, request: ClusterRequest, isDeferrable: Bool)] = []
     var events: [HookEvent] = []
     /// The users of whom the reader will soon need to know whether they are using the app.

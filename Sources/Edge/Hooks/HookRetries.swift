@@ -105,9 +105,9 @@ package struct HookRetries: Sendable {
 
     private static let pauseMaximum: Duration = .seconds(300)
     /// After all requests have failed for this long, the route counts as *parked*: see `isParked`.
-    private static let parkingDelay: Duration = .seconds(600)
-    /// An event that has been to blame for failures for this long is given up, unless it is a
-    /// report.
+    static let parkingDelay: Duration = .seconds(600)
+    /// A notification that has been to blame for failures for this long is given up, because a late
+    /// one is useless. Entries and reports never are.
     private static let skippingDelay: Duration = .seconds(3_600)
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)
@@ -189,7 +189,7 @@ package struct HookRetries: Sendable {
     /// Records a failed request.
     ///
     /// - Parameter lanes: the lane of each event in the request.
-    /// - Returns: whether its only event has been refused for so long that it should be skipped.
+    /// - Returns: whether its only event is a notification that should now be given up.
     package mutating func record(
         _ failure: Failure, of lanes: [HookEvent.Lane], sent: Instant, at now: Instant
     ) -> Bool {
@@ -225,8 +225,8 @@ package struct HookRetries: Sendable {
             return (isBlamed, isBlamed && skip(owner, at: now))
         }
         let isBlamed = hold(own, of: lane, atLeast: failure.delay, sent: sent, at: now)
-        let isSkipped = isBlamed && lane != .reports && skip(own, at: now)
-        guard own != owner else { return (isBlamed, isSkipped) }
+        guard own != owner else { return (isBlamed, false) }
+        let isSkipped = isBlamed && skip(own, at: now)
         let isDevice = hold(owner, of: nil, atLeast: failure.deviceDelay, sent: sent, at: now)
         return (isBlamed || isDevice, isSkipped)
     }

@@ -61,7 +61,7 @@ struct NotificationTarget: Sendable {
                 chat, joinedAt: entry.seq, title: message.chatTitle, isRequest: receiver.isRequest)
             let invitation = PushNotice.Invitation(
                 from: entry.from, named: name, at: entry.time, to: group)
-            return event(invitation, for: receiver, total: total)
+            return event(invitation, for: receiver, total: total, digest: entry.eventDigest)
         }
         guard let route = route(of: receiver.device) else {
             return HookEvent(message, in: chat, from: name, for: receiver, total: total)
@@ -90,11 +90,13 @@ struct NotificationTarget: Sendable {
         )
     }
 
+    /// - Parameter digest: the `eventDigest` of the join; nil for a friend request.
     func event(
-        _ invitation: PushNotice.Invitation, for receiver: HookEvent.Receiver, total: UInt64?
+        _ invitation: PushNotice.Invitation, for receiver: HookEvent.Receiver, total: UInt64?,
+        digest: UInt64? = nil
     ) -> HookEvent {
         guard let route = route(of: receiver.device) else {
-            return HookEvent(invitation, for: receiver, total: total)
+            return HookEvent(invitation, for: receiver, total: total, digest: digest)
         }
         let payload = Self.payload(.invitation(invitation), for: receiver, on: route, total: total)
         // An invitation without a group chat is a friend request, which has no chat and no `seq`.

@@ -17,7 +17,18 @@ extension NodeInstance {
     mutating func advanceHooks(to moment: Moment) {
         guard !hooks.isEmpty, tables.isFormatServed else { return }
         let led = stopping == nil ? replicas.servedGroups : []
+        if !led.isEmpty, hooks.needsComparison(at: moment.monotonic) {
+            let isEqual = haveAllNodesSameHooks()
+            hooks.recordComparison(isEqual: isEqual, at: moment.monotonic)
+        }
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
+    }
+
+    /// Whether no registered node reports other hooks than this node has.
+    private func haveAllNodesSameHooks() -> Bool {
+        guard let registrations = replicas.registrations else { return false }
+        let own: UInt64 = FileHashes(of: plan).hooks
+        return registrations.values.allSatisfy { ($0.files?.hooks ?? own) == own }
     }
 
     /// Registers new hooks in the group's log. Call it before the leader proposes a command.

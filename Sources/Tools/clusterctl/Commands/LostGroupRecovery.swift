@@ -177,12 +177,12 @@ private struct Plan {
         let tokens =
             "tokens and server keys that were revoked since the backup are valid again: afterwards"
             + " run \"clusterctl token void\", and check \"clusterctl key list\""
-        let hooks = "event ids are used again: receivers of hooks must forget those they have seen"
         let bucket =
             "attachments that were in a bucket go onto the disks: if \"clusterctl bucket\" then"
             + " shows none, run \"bucket on\" and \"bucket check\""
-        guard let source else { return isMembership ? [] : [hooks] }
-        return [erasures, isMembership ? tokens : hooks] + (source.usedBucket ? [bucket] : [])
+        guard let source else { return [] }
+        return (isMembership ? [erasures, tokens] : [erasures])
+            + (source.usedBucket ? [bucket] : [])
     }
 
     var text: String {

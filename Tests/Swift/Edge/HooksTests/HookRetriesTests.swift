@@ -113,19 +113,18 @@ struct HookRetriesTests {
         return nil
     }
 
-    @Test(
-        "an event is left out after the server has refused it for an hour and accepted others",
-        arguments: [false, true])
-    func skipped(isNotification: Bool) throws {
-        let lane = isNotification ? Self.notification(chat: 1) : Self.bad
+    @Test("a notification is left out after the server has refused it for an hour, but no others")
+    func skipped() throws {
+        let lane = Self.notification(chat: 1)
         let time = try #require(Self.timeUntilSkipped(lane, othersPass: true))
         #expect(time >= .seconds(3_600))
         #expect(time <= .seconds(3_901))
     }
 
-    @Test("nothing is left out while the server accepts nothing, and a report never is")
+    @Test("nothing is left out while the server accepts nothing, and an entry or a report never is")
     func kept() {
-        #expect(Self.timeUntilSkipped(Self.bad, othersPass: false) == nil)
+        #expect(Self.timeUntilSkipped(Self.notification(chat: 1), othersPass: false) == nil)
+        #expect(Self.timeUntilSkipped(Self.bad, othersPass: true) == nil)
         #expect(Self.timeUntilSkipped(.reports, othersPass: true) == nil)
     }
 }

@@ -81,8 +81,8 @@ struct SplitClientTests {
         #expect(scene.cluster.replica(of: ReplicaGroupID(2_000), at: 0) != nil)
         scene.cluster.hook = TestHook()
         scene.cluster.pass(.seconds(15))
-        let ids = scene.cluster.hook.accepted.compactMap { $0["event"]?.string }
-        #expect(ids.filter { $0 != "1-4-2" } == ["1-2", "1-3", "1-4"])
-        #expect(ids.contains("1-4-2"))
+        let ids = scene.cluster.hook.ids
+        #expect(ids.filter { $0 != "1-4-2-DIGEST" } == ["1-2-DIGEST", "1-3-DIGEST", "1-4-DIGEST"])
+        #expect(ids.contains("1-4-2-DIGEST"))
     }
 }

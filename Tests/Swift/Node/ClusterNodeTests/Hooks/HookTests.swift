@@ -22,7 +22,7 @@ struct HookTests {
             Bytes(String(try #require(example).drop { $0 != "{" }).replacing(", ...", with: "")))
         let keys = { (event: JSONValue) in event.object?.members.map(\.key) }
         #expect(shown["events"]?.array?.map(keys) == scene.cluster.hook.accepted.map(keys))
-        #expect(scene.cluster.hook.accepted.map { $0["event"] } == ["1-2", "1-2-2"])
+        #expect(scene.cluster.hook.ids == ["1-2-DIGEST", "1-2-2-DIGEST"])
         let post = try #require(scene.cluster.hook.posts.first)
         let code = HMAC(key: "key").code(for: Bytes("17." + (post.body.text ?? "")))
         #expect(
@@ -73,7 +73,8 @@ struct HookTests {
         #expect(try scene.problems().isEmpty)
     }
 
-    @Test(.needsOptimizer) func `an event that is refused holds up only its chat, for an hour`()
+    @Test(.needsOptimizer)
+    func `an event that is refused holds up only its chat, until it is accepted`()
         throws
     {
         var scene = try HookScene("message")
@@ -91,8 +92,11 @@ struct HookTests {
             scene.cluster.pass(.seconds(seconds))
         }
         try scene.write("alive", to: other)
-        #expect(scene.texts(after: 300).contains("after"))
-        #expect(try scene.problems().contains("refused event 1-3"))
+        #expect(!scene.texts(after: 300).contains("after"))
+        #expect(try scene.problems().contains("hook app is parked at event 1-3-"))
+        scene.cluster.hook = TestHook()
+        #expect(scene.texts(after: 301) == ["poison", "after"])
+        #expect(try scene.problems().isEmpty)
     }
 
     @Test func `a request has up to 256 KiB, or one event`() throws {

@@ -20,6 +20,17 @@ struct TestHook {
 
     var texts: [String] { accepted.compactMap { $0["entry"]?["text"]?.string } }
 
+    /// The ids of the accepted events, with `DIGEST` in place of their entries' digests.
+    var ids: [String] {
+        accepted.map { (event: JSONValue) -> String in
+            let id: String = event["event"]?.string ?? ""
+            guard let digest = event["entry"]?["digest"]?.string, id.hasSuffix(digest) else {
+                return id
+            }
+            return String(id.dropLast(digest.count)) + "DIGEST"
+        }
+    }
+
     mutating func receive(_ notice: PushNotice) -> PushAnswer? {
         notices.append(notice)
         let outcome = outcome(notice)
