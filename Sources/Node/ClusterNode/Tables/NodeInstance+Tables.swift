@@ -146,6 +146,9 @@ extension NodeInstance {
     /// quicker.
     mutating func recordBackupAttempt(at moment: Moment) {
         guard tables.lastBackup == nil, tables.firstBackupAttempt == nil else { return }
+        // On full or hanging disks the write could be refused, or never end. The session would then
+        // lose its connection and the node be fenced, just when the backup is needed most.
+        guard spaceLevel != .full, diskStalls.isEmpty else { return }
         let operation: MultiOperation = tables.writing(Bytes(), to: RookeryPaths.backupAttempt)
         writeTables([operation], for: .backupAttempt, at: moment)
     }

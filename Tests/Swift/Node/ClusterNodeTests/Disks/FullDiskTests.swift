@@ -83,6 +83,32 @@ struct FullDiskTests {
         #expect(cluster.nodes[0].halt == nil)
     }
 
+    @Test("writes nothing for an attempt at a backup until there is space")
+    func backupAttempt() throws {
+        var cluster: Cluster = try Cluster(1, shards: 1) { $0.backupAgeMaximum = .seconds(2) }
+        cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 1)
+        let isLed: Bool = cluster.waitForLeaders()
+        #expect(isLed)
+        func recordsAttempt() throws -> Bool {
+            let attempt = AdminRoutes.backup(BackupRequest(.attempted, of: 0))
+            let response = try cluster.ask(attempt, at: 0)
+            #expect(response.status == 200)
+            cluster.pass(.seconds(8))
+            let problems = try Problem.decodeList(
+                try cluster.ask(AdminRoutes.problems(), at: 0).body)
+            return problems.contains { $0.code == "backup_old" }
+        }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        cluster.tell(0, .diskMeasured(Self.full))
+        _ = try fill(&cluster, chat, anna, at: 0)
+        #expect(try !recordsAttempt())
+
+        cluster.tell(0, .diskMeasured(Self.ample))
+        cluster.pass(.seconds(2))
+        #expect(try recordsAttempt())
+    }
+
     @Test(
         "with most others: the leader rejects writes, and serves reads after an election",
         .needsOptimizer)
