@@ -84,8 +84,12 @@ struct ReadingRuns {
     {
         var shape = settings
         shape.connections = 1
+        // This gives the receivers tokens, and connects nobody. A list names only the users who
+        // have accepted their chats.
+        shape.receivers = .online
         var builder = try PopulationBuilder(cluster, shape, seed: SystemRandom.seed())
         let population = try builder.populate()
+        try builder.acceptChats(of: population)
         self.cluster = cluster
         person = population.senders[0]
         var numbers = (0..<messagesCount).makeIterator()

@@ -50,6 +50,19 @@ extension PopulationBuilder {
         }
     }
 
+    /// Lets each receiver accept the request for its direct chat.
+    mutating func acceptChats(of population: Population) throws(BenchFailure) {
+        var (chats, receivers): ([ChatID], [Population.Person]) = ([], [])
+        for conversation in population.conversations {
+            guard let receiver: Int = conversation.receiver else { continue }
+            chats.append(conversation.chat)
+            receivers.append(population.receivers[receiver])
+        }
+        try call(as: receivers, for: "acceptance") {
+            HTTPCall(.accept(chats[$0]), token: receivers[$0].token)
+        }
+    }
+
     /// Gives each sender `count` more direct chats, with users who stay offline and have push
     /// tokens. It creates as many such users as there are senders.
     mutating func addAbsentUsers(
