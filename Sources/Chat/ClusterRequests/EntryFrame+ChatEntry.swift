@@ -10,6 +10,7 @@ extension EntryFrame {
             chat: chat, seq: entry.seq, ord: entry.ord, time: entry.time, from: entry.from,
             kind: EntryKind(entry.kind))
         digest = entry.digest
+        written = entry.written
         clientID = entry.shownClientID
         text = entry.body?.text
         replyTo = entry.body?.replyTo
@@ -42,9 +43,7 @@ extension EntryFrame {
         case .source, .streak, .bodyHash: break
         case .thread(let first): thread = first
         case .replies(let replies): self.replies = replies
-        case .lifetime(let lifetime):
-            expires = lifetime.end
-            if kind == .message, lifetime.start < time { written = lifetime.start }
+        case .lifetime(let lifetime): expires = lifetime.end
         case .expired: isExpired = true
         case .ciphertext(let ciphertext):
             (sealed, epoch, isProposal) = (

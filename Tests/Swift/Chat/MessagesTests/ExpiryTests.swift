@@ -183,11 +183,7 @@ struct ExpiryTests {
         #expect(try group.reply(to: 2, by: 2).seq == 4)
         group.setRetention(seconds: 60)
         group.wait(seconds: 60)
-        var counts: [UInt64] = []
-        for case .replies(let replies) in try group.shownEntry(2).details {
-            counts.append(replies.count)
-        }
-        #expect(counts == [1])
+        #expect(try group.shownEntry(2).shownReplies?.count == 1)
     }
 
     @Test func `start the wait of slow mode when they are written`() throws {
