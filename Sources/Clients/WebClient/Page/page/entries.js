@@ -93,12 +93,18 @@ export class EntryRows {
     const isNew = ({ seq, kind, isOwn }) =>
       seq > read && (kind === "message" || kind === "reply") && !isOwn;
     const firstNew = timeline.entries[0]?.seq <= read + 1 && items.find(isNew);
+    let time;
     for (const [index, item] of items.entries()) {
       const newCount = item === firstNew ? unread : 0;
       const quotedSeq = item.kind === "reply" ? item.thread : item.reply_to;
       const quoted = quotedSeq && timeline.peek(quotedSeq);
       const [previous, next] = [items[index - 1], items[index + 1]];
-      rows[index].draw(item, { previous, next, newCount, quoted });
+      const timeBefore = time;
+      // Only messages have `written`. While a chat's time is ahead it stands still, so another
+      // entry with the same `time` stays under the date above it.
+      const hasOwnDate = item.kind === "message" || item.written || item.time !== previous?.time;
+      if (hasOwnDate) time = shownTime(item);
+      rows[index].draw(item, { previous, next, newCount, quoted, time, timeBefore });
       const { node } = rows[index];
       if (isLive && !item.isOwn && !node.isConnected) node.classList.add("arriving");
     }
@@ -179,13 +185,12 @@ class EntryRow {
     this.node = element("div.entry", this.#notes, this.bubble?.node);
   }
 
-  draw(item, { previous, next, newCount, quoted }) {
-    const state = [item, previous, next, newCount, quoted];
+  draw(item, { previous, next, newCount, quoted, time, timeBefore }) {
+    const state = [item, previous, next, newCount, quoted, time, timeBefore];
     if (state.every((value, index) => value === this.#drawn[index])) return;
     this.#drawn = state;
     this.item = item;
-    const time = shownTime(item);
-    const day = previous && !isSameDay(shownTime(previous), time) && dayName(time);
+    const day = previous && !isSameDay(timeBefore, time) && dayName(time);
     const { client, timeline, openThread } = this.#context;
     const expiry = item.kind === "expired" && t("Messages have expired");
     const turnover = item.turnover && describeTurnover(client, item.turnover);

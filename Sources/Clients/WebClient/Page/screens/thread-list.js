@@ -13,6 +13,9 @@ import { openDialog } from "./modals.js";
 /** @typedef {import("../client.js").RookeryClient} Reader */
 /** @typedef {{chat: string, thread: number} & Record<string, any>} ListedThread */
 
+/** How far the time of an entry can be ahead without a wrong clock. */
+const AHEAD_MILLISECONDS = 60_000;
+
 /**
  * @param {Reader} client
  * @param {string} [chat] Lists only the threads of this chat.
@@ -88,9 +91,11 @@ function drawThreadRow(client, link, { chat, thread, first, replies, active }) {
   const count = t("{count} reply|{count} replies", { count: replies.count });
   const excerpt = first ? messageExcerpt(client, first) : t("An earlier message");
   const counts = threadCounts(client, chat, thread);
+  // After a wrong clock, `active` stays in the future, and does not say when the reply was written.
+  const time = active && active < client.time + AHEAD_MILLISECONDS && briefTime(active);
   fillIfChanged(link, [look, excerpt, counts], () => [
     card(look, [count, " · ", element("bdi", excerpt)]),
     countBadges(counts),
-    active && element("time", briefTime(active)),
+    time && element("time", time),
   ]);
 }
