@@ -17,8 +17,8 @@ public struct BackupRequest: AdminShape {
         /// Captures the membership groups that this node leads. An unsplit `g1` is the only
         /// membership group, so its capture is the last one and ends the hold.
         case captureAccounts
-        /// Captures the coordination group, if this node leads it. It needs no hold, because the
-        /// znodes refer to no other group's state. Only for formats with `znodesInBackups`.
+        /// Captures the coordination group, unless this node's replica lags. It needs no hold, as
+        /// the znodes refer to no other group's state. Only for formats with `znodesInBackups`.
         case captureCoordination
         /// Reads a piece of a captured state. The node forgets the state once it has returned the
         /// last piece, which is shorter than `pieceBytes`.

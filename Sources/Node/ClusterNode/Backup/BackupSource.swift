@@ -178,8 +178,7 @@ package struct BackupSource: Sendable {
             return capture(facts.led.filter(GroupNumbers.storesMessages), for: connection)
         case .captureAccounts:
             return capture(facts.led.filter(GroupNumbers.storesAccounts), for: connection)
-        case .captureCoordination:
-            return capture(facts.led.filter { $0 == GroupNumbers.coordination }, for: connection)
+        case .captureCoordination: return capture([GroupNumbers.coordination], for: connection)
         case .state(let group, let offset): return answer(.piece(piece(of: group, from: offset)))
         case .runs(let group):
             guard let flush = lastFlush(of: group) else { return answer(.piece(.missing)) }
@@ -282,6 +281,12 @@ package struct BackupSource: Sendable {
         _ history: HistoryStore, _ replicas: ReplicaSet
     ) {
         if case .failed = response { return confirmed(group, backup: backup, state: nil) }
+        if case .treeIndex(let index) = response {
+            // Any replica that has caught up will do, so a backup need not reach `g0`'s leader.
+            var state: CapturedState? = replicas.captured(group)
+            if let found = state, found.index < index { state = nil }
+            return confirmed(group, backup: backup, state: state)
+        }
         // The group may have been split since the read. Its successors then have newer states.
         let serves = replicas.isLeader(of: group) && replicas.loggedRules(of: group)?.end == nil
         let pendingFlushes = replicas.withMachine(of: group) { $0.unwrittenFlushes } ?? []
@@ -370,7 +375,7 @@ package struct BackupSource: Sendable {
         for group in wanted { directives.append(.confirm(group, backup: open.backup)) }
     }
 
-    /// - Parameter state: nil if the read failed, the group was split, or another node leads it.
+    /// - Parameter state: nil if the read failed, or this node cannot supply the newest state.
     package mutating func confirmed(
         _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?,
         unwritten: UnwrittenRuns = .none

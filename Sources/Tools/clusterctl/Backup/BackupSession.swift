@@ -23,9 +23,8 @@ struct BackupSession {
     static let waitMaximum = Duration.seconds(60)
     /// How often the step `keep` tells the nodes that this backup still runs.
     static let keepInterval = Duration.seconds(30)
-    /// How long to wait for a leader of the coordination group before all is captured again. Its
-    /// leader may be a node that takes no part in this attempt.
-    private static let electionWait = Duration.seconds(5)
+    /// How long to wait for a state of the coordination group before all is captured again.
+    private static let coordinationWait = Duration.seconds(5)
 
     private let endpoints: AdminEndpoints
     /// The random id of the current attempt, which each request carries. `begin` draws a new one.
@@ -113,10 +112,10 @@ struct BackupSession {
         }
     }
 
-    /// Has the coordination group captured by its leader. Nil if none of the nodes that take part
-    /// leads it, even after the time of an election.
+    /// Has the coordination group captured, of which every node has a replica. Nil if the group has
+    /// no leader, or if the replicas of all nodes that take part lag.
     mutating func captureCoordination() throws(ControlFailure) -> Source? {
-        let deadline = SystemClock.instant() + Self.electionWait
+        let deadline = SystemClock.instant() + Self.coordinationWait
         while true {
             var sources: [Source] = []
             for (node, status) in try askAll(.captureCoordination) {

@@ -182,7 +182,7 @@ struct BackupTransfer {
     /// captured again.
     private mutating func copyCoordination() throws(ControlFailure) -> BackupManifest.Group? {
         guard let source = try session.captureCoordination() else {
-            setback = "the coordination group had no leader among the nodes that answer"
+            setback = "no node that answers had the newest state of the coordination group"
             return nil
         }
         guard let state = try readState(from: source) else { return nil }

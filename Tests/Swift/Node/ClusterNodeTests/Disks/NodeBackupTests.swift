@@ -98,6 +98,19 @@ struct NodeBackupTests {
         #expect(try take(.state(group, offset: 0)).status == 200)
     }
 
+    @Test func `captures the coordination group also if another node leads it`() throws {
+        var three = try Cluster(3, shards: 1)
+        _ = try three.register("anna")
+        three.pass(.seconds(5))
+        for node in 0..<3 {
+            _ = try three.ask(AdminRoutes.backup(BackupRequest(.begin, of: 7)), at: node)
+            let request = BackupRequest(.captureCoordination, of: 7)
+            let response: HTTPResponse = try three.ask(AdminRoutes.backup(request), at: node)
+            let status = try BackupStatus.decode(response.body)
+            #expect(status.captures.map(\.group) == [GroupNumbers.coordination])
+        }
+    }
+
     @Test mutating func `lets no message take a file while the groups are captured`() throws {
         let id = try cluster.upload(Self.content, by: anna)
         try take(.begin)
