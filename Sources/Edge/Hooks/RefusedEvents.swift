@@ -53,6 +53,10 @@ struct RefusedEvents: Sendable {
 
     /// Forgets the events of all other readers. Their groups' next leaders send them.
     mutating func keep(_ readers: [HookReaderID]) {
-        refusals.removeAll { _, refusal in !readers.contains(refusal.reader) }
+        var kept = SortedMap<ChatID, Refusal>()
+        for (chat, refusal) in refusals where readers.contains(refusal.reader) {
+            kept.append(refusal, forKey: chat)
+        }
+        refusals = kept
     }
 }
