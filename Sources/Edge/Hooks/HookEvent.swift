@@ -176,8 +176,7 @@ extension HookEvent {
         self.init(
             kind, at: group?.seq ?? .zero, in: group?.chat ?? ChatID(0), for: receiver,
             digest: digest
-        ) {
-            json in
+        ) { json in
             json.member("unread_total", ifAny: total)
             json.member("sender", invitation.sender.digits)
             json.member("name", invitation.senderName)
@@ -228,10 +227,5 @@ extension ChatEntry {
     ///
     /// Nil for an entry from before `Feature.headerDigests`, whose digest is the chain. A node of
     /// an earlier release may have sent that entry already, and a retry must have the same id.
-    var eventDigest: UInt64? {
-        let header: UInt64 = EncodedEntry(self).content.withUnsafeBytes {
-            EntryDigest.headerDigest(of: $0, at: seq)
-        }
-        return header == digest ? digest : nil
-    }
+    var eventDigest: UInt64? { EntryDigest.headerDigest(of: self) == digest ? digest : nil }
 }
