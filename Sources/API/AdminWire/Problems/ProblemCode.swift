@@ -200,7 +200,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A node cannot leave, or other moves and splits wait. While partitions wait, nobody serves their chats or accounts."
         case .filesDiffer:
-            "A hook's events wait while a node without that hook leads their group, a key works on some nodes only, and clients can use the node with the laxest rules."
+            "A hook's events may wait until the nodes agree, a key works on some nodes only, and clients can use the node with the laxest rules."
         case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
             "Other nodes take over its users and lead its groups. Load balancers send it no clients."
