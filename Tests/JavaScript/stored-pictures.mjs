@@ -30,6 +30,13 @@ test("a picture stays for a day", async () => {
   assert.equal(await count(), 0);
 });
 
+test("a deleted picture goes at once", async () => {
+  const { pictures, add, count } = await open();
+  for (const id of ["a", "ab"]) await add(id, 1);
+  await pictures.delete("a");
+  assert.deepEqual([await count(), await pictures.get("a", 0)], [1, undefined]);
+});
+
 test("the oldest pictures go beyond 64 MiB or 500 pictures", async () => {
   for (const [size, kept] of [[4 << 20, 16], [1, 500]]) {
     const { pictures, add, count } = await open();

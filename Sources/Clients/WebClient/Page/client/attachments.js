@@ -128,6 +128,7 @@ export class Attachments {
   /** Deletes an own upload, also for the messages that have it. */
   async delete(id) {
     await this.#call("DELETE", `/${encodeURIComponent(id)}`);
+    await this.#pictures.delete(id);
   }
 
   #call(method, path) {

@@ -34,6 +34,11 @@ export class StoredPictures {
     this.#put(`picture/${id}/${offset}`, blob).catch(console.warn);
   }
 
+  /** @param {string} id Its thumbnail goes too. */
+  delete(id) {
+    return this.#list([], ({ key }) => !key.startsWith(`picture/${id}/`));
+  }
+
   /** @type {(key: string, blob: Blob) => Promise<void>} */
   async #put(key, blob) {
     // WebKit stores no `Blob` in a private window.
@@ -42,14 +47,19 @@ export class StoredPictures {
     await this.#store.put(key, { content, type: blob.type, time });
   }
 
-  /** @param {StoredPicture[]} added Go to the front of the list. Its end is deleted. */
-  async #list(added) {
+  /**
+   * Puts pictures at the front of the list, and deletes those that are unwanted or do not fit.
+   *
+   * @param {StoredPicture[]} added
+   * @param {(picture: StoredPicture) => boolean} isWanted
+   */
+  async #list(added, isWanted = isRecentPicture) {
     /** @type {StoredPicture[]} */
     let dropped = [];
     await this.#store.update("pictures", (/** @type {StoredPicture[]} */ known = []) => {
       const all = [...added, ...known.filter(({ key }) => !added.some((one) => one.key === key))];
       let total = 0;
-      const kept = all.slice(0, STORED_PICTURES_MAXIMUM).filter(isRecentPicture)
+      const kept = all.slice(0, STORED_PICTURES_MAXIMUM).filter(isWanted)
         .filter(({ bytes }) => (total += bytes) <= STORED_PICTURES_BYTES_MAXIMUM);
       dropped = all.filter((picture) => !kept.includes(picture));
       return added.length + dropped.length > 0 ? kept : undefined;
