@@ -233,6 +233,7 @@ class Pictures(FileCheck):
         self.set_offline(tab, False)
         tab.button("Settings").click()
         tab.button("Log out").click()
+        expect(tab.button("Log in")).to_be_visible()
         wait_for(lambda: tab.stored("Object.keys(store)"), [])
 
     def test_files_move_to_another_node_and_pictures_load_again(self):
