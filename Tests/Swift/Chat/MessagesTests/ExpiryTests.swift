@@ -164,7 +164,7 @@ struct ExpiryTests {
         group.wait(seconds: 59)
         let (ahead, later) = (try group.shownEntry(2), try group.shownEntry(3))
         #expect(ahead.written == nil && later.written == written && later.time == ahead.time)
-        #expect(later.storedLifetime?.end == written.advanced(byMilliseconds: 60_000))
+        #expect(later.storedLifetime?.end == WallTime(milliseconds: written.milliseconds + 60_000))
         #expect(try row(of: 2, in: group)?.details?.news?.active == ahead.time)
         #expect(try row(of: 2, in: group)?.unread == 2)
 
