@@ -18,6 +18,7 @@ private struct Novelty: ClientOperations.Operation {
     static let contract = Contract("showNovelty", answers: [204: .nothing])
     static let revokesTokens = false
     let isOwnAffair = false
+    let hasChangedNothing = false
 
     init(_ request: OperationRequest) {}
     static func unavailableFields(for request: OperationRequest) -> [String] { [] }
