@@ -108,12 +108,7 @@ extension GatewayInstance {
             return logIns.renewSession(
                 token, logIn, asCookie: asCookie, settings, at: now.wall, random: &random)
         case .rejectLogIn(let name): return rejectLogIn(to: name, for: context)
-        case .rejectNewUser(let issuer):
-            directives.append(.observe(.newUserRejected(issuer: issuer)))
-            let message =
-                "registration is closed: you have no account here, and the operator has not said"
-                + " which users of the issuer \(issuer) get one"
-            return .refused(ErrorReport(.notAllowed, message))
+        case .rejectNewUser(let issuer): return rejectNewUser(of: issuer)
         case .showFriends(let list, let hidden):
             let shown = presence.addingStates(to: list, except: hidden, connected)
             return .body(status: 200, shown.encoded())
@@ -154,6 +149,14 @@ extension GatewayInstance {
             directives.append(.observe(observation))
         }
         return .refused(ErrorReport(.wrongCredentials, "wrong name or password"))
+    }
+
+    private mutating func rejectNewUser(of issuer: String) -> OperationResult {
+        directives.append(.observe(.newUserRejected(issuer: issuer)))
+        let message: String =
+            "registration is closed: you have no account here, and the operator has not said"
+            + " which users of the issuer \(issuer) get one"
+        return .refused(ErrorReport(.notAllowed, message))
     }
 
     /// The refusal of a client that has to wait after wrong guesses.
