@@ -281,11 +281,10 @@ struct RoleTests {
             ("DELETE \(chat)/members/\(user)?ban=true", ""), ("DELETE \(chat)/bans/\(user)", ""),
         ]
         for (call, body) in calls {
-            for result in ["done", "unchanged"] {
-                try scene.cluster.perform(call, body, by: owner)
-                #expect(try scene.newAuditEntries().first?.result == result, "\(call)")
-            }
+            for _ in 1...2 { try scene.cluster.perform(call, body, by: owner) }
         }
+        let entries = try scene.newAuditEntries().sorted { $0.number < $1.number }
+        #expect(entries.map(\.result) == calls.flatMap { _ in ["done", "unchanged"] })
     }
 
     @Test("an admin who removes all of their own messages is no moderator")

@@ -16,8 +16,9 @@ struct FormatLimitTests {
         try recording.add(cases: "list", lists)
         recording.tags = 6...255
         try recording.add(cases: "command", [command])
+        recording.tags = 6...6
         try recording.add(cases: "answer", [PartitionAnswer.fullList(lists[1], users: [ben])])
-        recording.tags = 7...255
+        recording.tags = 7...8
         try recording.add(
             cases: "query", [PartitionQuery.fullList(among: lists), .deleted(among: [ben])])
         let machine = Self.machine(after: [
