@@ -32,6 +32,8 @@ LONGEST_FILES = (
 )
 # All tests of these files need the programs of an earlier release.
 UPGRADE_FILES = ["upgrade", "upgrade_from_older", "upgrade_links", "upgrade_without"]
+# All tests of these files need network namespaces. CI may lack these, so it requires none.
+NAMESPACE_FILES = ["plain_requests", "trusted_networks"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
 FAULTS_PER_UNIT = 10
@@ -95,7 +97,8 @@ def node_files() -> list[str]:
 
 def node_units(rotation: int) -> Iterator[Unit]:
     for index, name in enumerate(node_files()):
-        tier = REQUIRED if index % 2 == rotation % 2 else FURTHER
+        is_required = index % 2 == rotation % 2 and name not in NAMESPACE_FILES
+        tier = REQUIRED if is_required else FURTHER
         yield Unit(f"nodes/{name}", f"scripts/test nodes {name}", NODES, SHARED, tier)
 
 

@@ -75,7 +75,7 @@ class ContinuousIntegration(unittest.TestCase):
         }
         files = {file.stem.removeprefix("test_") for file in ROOT.glob("Tests/Nodes/test_*.py")}
         missing = {name for name in files if f"nodes/{name}" not in names}
-        self.assertEqual(missing, {*catalog.UPGRADE_FILES, "bindings"})
+        self.assertEqual(missing, {*catalog.UPGRADE_FILES, *catalog.NAMESPACE_FILES, "bindings"})
         self.assertLessEqual({"chromium/1", "chromium/2", "chromium/3"}, names)
 
     def test_each_module_of_swift_tests_has_a_required_unit(self):
