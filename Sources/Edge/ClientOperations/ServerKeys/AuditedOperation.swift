@@ -37,7 +37,9 @@ struct AuditedOperation: RunningOperation {
     mutating func start() -> Step { recording(operation.start()) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
-        recording(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
+        // A statement of its own, or `recording` would read the operation from before this answer.
+        let step: Step = operation.next(answer) ?? .end(.refused(ErrorReport(answer)))
+        return recording(step)
     }
 
     mutating func next(_ result: OperationWorkResult) -> Step? {
