@@ -191,6 +191,23 @@ class Channels(Check):
         key.call("PATCH", path, {"post": "all"})
         self.assertEqual(self.by_id(gus), [admin, *rest])
 
+    def test_only_an_admin_inherits_a_channel(self):
+        gus, (owner, admin, *rest) = self.gus, self.others
+        key = server_key(self.cluster, "chats,members")
+        ids = [one.id for one in [gus, *self.others]]
+        channel = {"kind": "group", "members": ids, "post": "admins"}
+        path = f"/v1/chats/{key.call('POST', '/v1/chats', channel)['chat']}"
+        for one, role in [(owner, "owner"), (admin, "admin")]:
+            key.call("PUT", f"{path}/members/{one.id}", {"role": role})
+
+        def roles_after_leaving(one):
+            one.call("DELETE", f"{path}/members/{one.id}")
+            return {row["user"]: row["role"] for row in gus.call("GET", path)["members"]}
+
+        self.assertEqual(roles_after_leaving(owner)[admin.id], "owner")
+        self.assertEqual(roles_after_leaving(admin), {one.id: "member" for one in [gus, *rest]})
+        self.assertEqual(self.by_id(gus), [])
+
 
 class ChannelsAfterASplit(Channels):
     is_split = True

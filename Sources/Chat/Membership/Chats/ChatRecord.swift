@@ -194,9 +194,10 @@ struct ChatRecord: Sendable {
     /// The member who becomes owner when the owner has left. `standing` rates how well a member can
     /// act as owner, and only the members with the highest rating are candidates. Among them it is
     /// the admin who joined first or, without admins, the member who joined first.
-    func successorIndex(by standing: (Member) -> Int) -> Int? {
+    func successorIndex(adminsOnly: Bool, by standing: (Member) -> Int) -> Int? {
         let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
-        return members.indices.min { ranks[$0] < ranks[$1] }
+        let candidates: [Int] = members.indices.filter { !adminsOnly || members[$0].role == .admin }
+        return candidates.min { ranks[$0] < ranks[$1] }
     }
 
     var chatMembers: [ChatMember] {

@@ -161,14 +161,19 @@ extension MembershipMachine {
         chats[index].removeMember(at: member)
         let version = decide(action, by: actor, in: index, into: &effects)
         if actor != leaving.user { chats[index].endInvites(of: leaving.user) }
-        if leaving.role == .owner,
-            let successor = chats[index].successorIndex(by: { standing(of: $0, in: index) })
-        {
-            let user = chats[index].members[successor].user
+        if leaving.role == .owner, let user = heir(in: index) {
             giveRole(.owner, to: user, in: index, by: actor, into: &effects)
         }
         send(.unlist(chats[index].chat, for: leaving.user), into: &effects)
         return chats[index].reply(version: version, isNew: false)
+    }
+
+    /// The next owner. A channel's ordinary member never inherits it, or a shop's first customer
+    /// could see all others, and write to them.
+    private func heir(in index: Int) -> UserID? {
+        let adminsOnly: Bool = format.has(.privateProfiles) && chats[index].isChannel
+        return chats[index].successorIndex(adminsOnly: adminsOnly) { standing(of: $0, in: index) }
+            .map { chats[index].members[$0].user }
     }
 
     /// Ranks a member as the next owner; higher is better. An owner must be able to act, so
