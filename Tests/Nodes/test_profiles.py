@@ -202,7 +202,8 @@ class Channels(Check):
 
         def roles_after_leaving(one):
             one.call("DELETE", f"{path}/members/{one.id}")
-            return {row["user"]: row["role"] for row in gus.call("GET", path)["members"]}
+            members = gus.call("GET", f"{path}/members")["members"]
+            return {row["user"]: row["role"] for row in members}
 
         self.assertEqual(roles_after_leaving(owner)[admin.id], "owner")
         self.assertEqual(roles_after_leaving(admin), {one.id: "member" for one in [gus, *rest]})
