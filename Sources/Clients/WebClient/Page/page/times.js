@@ -2,7 +2,11 @@ import { pageLocale, t } from "./texts.js";
 
 const DAY_MILLISECONDS = 86_400_000;
 
-/** The time to show with an entry. Its `time` stays ahead after a wrong clock is set right. */
+/**
+ * The time to show with an entry. Its `time` stays ahead after a wrong clock is set right.
+ *
+ * @type {(entry: {time: number, written?: number}) => number}
+ */
 export function shownTime({ time, written }) {
   return written ?? time;
 }

@@ -83,6 +83,7 @@ function personButton(client, user, choose) {
 export async function findMessages(client, search, cursor) {
   const { sender, since, until } = search.filters.values;
   if (since >= until) return [problem(t("The last day is before the first day."))];
+  /** @param {number} time */
   const isInPeriod = (time) => time >= since && time < until;
   /** @param {{from: string, time: number, written?: number}} entry */
   const fits = (entry) => (!sender || entry.from === sender) && isInPeriod(shownTime(entry));
