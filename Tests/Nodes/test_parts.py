@@ -47,6 +47,16 @@ class PassedPart(unittest.TestCase):
         self.assertRegex(output, r"tea: passed in \S+ \(CPU 0:01\)\n\S+ \(CPU 0:01\)\n$")
 
 
+class StoppedPart(unittest.TestCase):
+    def test_ends_also_if_it_has_only_just_started(self):
+        slow_start = 'env() { for _ in {1..200000}; do :; done; command env "$@"; }'
+        script = f'source "$0"; {slow_start}; start_part tea tail --follow /dev/null; exit 3'
+        with tempfile.TemporaryDirectory() as folder:
+            command = ["bash", "-c", script, PARTS]
+            run = subprocess.run(command, cwd=folder, capture_output=True, timeout=60, check=False)
+        self.assertEqual(run.returncode, 3)
+
+
 class FailedPart(unittest.TestCase):
     def test_repeats_an_issue_of_swift_testing(self):
         issue = ['✘ Test "boils" recorded an issue at Kettle.swift:4:9: cold', "↳ 20 °C", "  or so"]

@@ -114,7 +114,8 @@ end_parts() {
     local tenth signal=INT
     trap '' INT TERM HUP
     for ((tenth = 0; tenth < 100; tenth++)); do
-        signal_parts "$signal" || break
+        # A part that has only just started has no mark yet.
+        signal_parts "$signal" || [[ -n "$(jobs -pr)" ]] || break
         if ((tenth < 50)); then signal=0; else signal=KILL; fi
         sleep 0.1
     done
