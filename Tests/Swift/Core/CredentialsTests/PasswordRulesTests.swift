@@ -13,7 +13,7 @@ struct PasswordRulesTests {
     @Test(
         "can be set up to each limit, and not one past it",
         arguments: [
-            ("", .tooShort), ("1234567", .tooShort), ("12345679", nil), ("correct horse", nil),
+            ("", .tooShort), ("1234567", .tooShort), ("58310472", nil), ("correct horse", nil),
             ("üüüäüüüä", nil), ("üüüäüüü", .tooShort),
             // Seven characters when composed, eight as typed.
             ("u\u{308}abcdxy", .tooShort),
