@@ -175,7 +175,8 @@ class Steps:
             pod = owner["spec"].get("jobTemplate", owner)["spec"]["template"]
             assert pod["metadata"].get("annotations") == annotations, owner["metadata"]["name"]
         # Only a release with backups expects them, and the operator's own age stays.
-        own_age = {"backup": {"to": BACKUPS}, "settings": {"backup": {"ageSecondsMaximum": 0}}}
+        settings = release.values["settings"] | {"backup": {"ageSecondsMaximum": 0}}
+        own_age = {"backup": {"to": BACKUPS}, "settings": settings}
         for values, ages in [({}, []), ({"backup": {"to": BACKUPS}}, ["691200"]), (own_age, ["0"])]:
             (nodes,) = [one for one in release.render("no", values) if one["kind"] == "StatefulSet"]
             assert sorted(set(re.findall(r'"ageSecondsMaximum":(\d+)', str(nodes)))) == ages, values
