@@ -115,8 +115,8 @@ end_parts() {
     trap '' INT TERM HUP
     for ((tenth = 0; tenth < 100; tenth++)); do
         # A part that has only just started has no mark yet.
-        signal_parts "$signal" || [[ -n "$(jobs -pr)" ]] || break
-        if ((tenth < 50)); then signal=0; else signal=KILL; fi
+        if signal_parts "$signal"; then signal=0; elif [[ -z "$(jobs -pr)" ]]; then break; fi
+        ((tenth < 50)) || signal=KILL
         sleep 0.1
     done
     wait
