@@ -38,6 +38,7 @@ final class VirtualCluster {
             ring: configuration.ring, partitions: configuration.partitions,
             secrets: NodeSecrets(cluster: "cluster", tokens: "tokens", admin: "admin"),
             settings: configuration.settings.node)
+        plan?.hasFoundingOrder = true
         plan?.replicasCount = configuration.replicas
         nodes += configuration.nodes.dropFirst(nodes.count).map { VirtualNode(id: $0.id) }
     }

@@ -37,6 +37,8 @@ class Deployment(unittest.TestCase):
                 text = text.replace(f"{key}: {usual}", f"{key}: {node[key]}", 1)
             cluster.node_files[index] = file
         file.write_text(text)
+        # The page gives the order.
+        cluster.is_first_start = False
         cluster.launch()
         with cluster.showing_its_log():
             self.assertIn("3 of 3 nodes ready", self.follow("5. Check"))

@@ -31,7 +31,7 @@ after() { grep --only-matching --perl-regexp "$1\K[\w.-]+" | sed --quiet 1p; }
 control secrets create >/dev/null
 env --ignore-environment PATH= root/usr/bin/chatnode --config cluster.json5 --node 1 2>node.log &
 node=$!
-control status --wait 60 >/dev/null || { cat node.log && exit 1; }
+control cluster init --wait 60 >/dev/null || { cat node.log && exit 1; }
 control import export.zip | tee report
 
 account='"name": "ida", "password": "correct horse"'

@@ -84,6 +84,7 @@ class Buckets(unittest.TestCase):
         # A cluster that begins empty gets a series of its own, and deletes nothing of the first.
         new.kill_all()
         shutil.rmtree(new.folder / "state")
+        new.found()
         new.start()
         empty = self.control("backup", ADDRESS, "--keep", "1", cluster=new)
         self.assertEqual((empty["new_series"], empty["other_series"]), (True, [made[0]["series"]]))

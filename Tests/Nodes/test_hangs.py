@@ -134,6 +134,7 @@ class BlockedLog(unittest.TestCase):
             command = self.cluster.command("chatnode", "--node", "1")
             self.node = self.enterContext(subprocess.Popen(command, stderr=log))
         self.addCleanup(self.node.kill)
+        self.cluster.run("clusterctl", "cluster", "init", "--wait", "60").check_returncode()
         self.cluster.run("clusterctl", "status", "--wait", "60").check_returncode()
 
     def test_the_node_serves_and_stops(self) -> None:

@@ -27,6 +27,19 @@ services:
     <<: *program
     entrypoint: [clusterctl, secrets, create]
     volumes: ["secrets:/var/lib/rookery/secrets"]
+  # Founds the cluster if all nodes are empty. It never restarts, so a boot founds nothing. It stays
+  # afterwards, because a service that ends would fail "docker compose up --wait".
+  init:
+    <<: *program
+    restart: "no"
+    init: true
+    depends_on: [n1, n2, n3]
+    entrypoint:
+      - sh
+      - -ec
+      - rm -f /tmp/done; clusterctl cluster init --wait 120; touch /tmp/done; exec sleep infinity
+    healthcheck: { <<: *health, start_period: 2m, test: [CMD, test, -e, /tmp/done] }
+    volumes: ["secrets:/var/lib/rookery/secrets:ro"]
   n1:
     <<: *node
     command: [--node, "1"]

@@ -71,4 +71,9 @@ final class ClusterWatch {
         }
         return areReady && run.groups.allSatisfy { leadership(of: $0) != nil }
     }
+
+    /// Whether all nodes wait for the order to found a cluster.
+    var areAllEmpty: Bool {
+        run.machines.filter(\.isWanted).allSatisfy { reports[$0.id]?.status.node.isEmpty == true }
+    }
 }

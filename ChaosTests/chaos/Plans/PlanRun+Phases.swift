@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import FaultTesting
 import SystemIO
@@ -39,6 +40,16 @@ extension PlanRun {
             let version = try start(folder.path(of: "chatnode"), ["--version"])
             let text = try version.wait(within: .seconds(10), turns).output.text ?? ""
             log.versions.append(String(text.prefix { $0 != "\n" }))
+        }
+        // Nodes of the previous release found the cluster without an order.
+        _ = try turns.holds(within: .seconds(60)) {
+            watch.areAllEmpty || watch.isReady() || !log.ends.isEmpty
+        }
+        if watch.areAllEmpty {
+            let orders = machines.filter(\.isWanted).map {
+                request(AdminRoutes.foundCluster(), to: $0.id)
+            }
+            _ = try turns.ask(orders, "the order to found the cluster")
         }
         _ = try turns.holds(within: .seconds(60)) { watch.isReady() || !log.ends.isEmpty }
         if let end = log.ends.first {

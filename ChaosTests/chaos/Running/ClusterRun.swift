@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import ClientCore
 import Placement
@@ -59,6 +60,11 @@ final class ClusterRun: TurnTaker, SocketOwner {
 
     func startNodes() throws(ChaosFailure) {
         for node in nodes { try node.start() }
+        // A node refuses the order if the others have taken it into the new cluster already.
+        let orders = nodes.map {
+            NodeRequest(AdminRoutes.foundCluster(), to: $0.files.admins, token: files.adminToken)
+        }
+        _ = try turns.ask(orders, "the order to found the cluster")
         try waitForLeaders()
         log("\(nodes.count) nodes are up; every group has a leader")
     }

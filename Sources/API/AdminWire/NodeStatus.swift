@@ -55,6 +55,13 @@ public struct NodeStatus: AdminShape {
     public var obstacles: [String] = []
     /// Nil until the new cluster has chosen its random id.
     public var clusterID: ClusterID?
+    /// Whether the node has no data and no seeds, and knows of no cluster.
+    public var isEmpty = false
+
+    /// What an empty node waits for. The text follows the node's name.
+    public static let adviceForEmptyNode: String =
+        "has no data, and waits until a node of its cluster calls it. If its disk is not mounted,"
+        + " mount it and restart the node. To found a new cluster, run: clusterctl cluster init"
 
     public init(node: NodeID, pid: Int32, url: String, state: State, incarnation: Incarnation) {
         self.node = node
@@ -92,6 +99,7 @@ public struct NodeStatus: AdminShape {
         json.member("connections", connections)
         json.member("longest_turn_us", longestTurnMicroseconds)
         if let clusterID { json.member("cluster_id", "\(clusterID)") }
+        if isEmpty { json.member("empty", true) }
         if !dropped.isEmpty { json.member("dropped", dropped) }
         if let disk {
             json.member("disk", disk.rawValue)
@@ -115,6 +123,7 @@ public struct NodeStatus: AdminShape {
         connections = try fields.number("connections")
         longestTurnMicroseconds = try fields.number("longest_turn_us")
         clusterID = try fields.textIfAny("cluster_id").flatMap { ClusterID($0) }
+        isEmpty = try fields.flagIfAny("empty")
         dropped = try fields.listIfAny("dropped")
         if fields.value("disk") != nil {
             disk = try fields.choice("disk")

@@ -112,8 +112,8 @@ public struct LogMarks: Equatable, Sendable {
     /// The finding that this node's disk was rolled back. While there is one, the log must not be
     /// used, even if the witness is unreachable.
     ///
-    /// With `isLeft`, it records another finding: this node has founded a new cluster although it
-    /// belongs to an existing one, of which the witness is a node.
+    /// With `isLeft`, it is from an earlier release, whose node had founded a second cluster. That
+    /// node still takes no part.
     public var verdict: RollbackVerdict?
 
     public init(

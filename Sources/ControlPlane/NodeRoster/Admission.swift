@@ -31,10 +31,6 @@ package enum Admission: Equatable, Sendable {
 
 /// What a node knows when another node asks for admission, and the decision that follows from it.
 package struct AdmissionFacts: Sendable {
-    /// Whether the initial voters of `g0`, by this node's configuration file, include this node,
-    /// and otherwise whether it has a link to any of them.
-    package enum InitialVoters: Sendable { case includeThisNode, linked, unlinked }
-
     /// The node list as this node knows it, which may be outdated.
     package var known: Roster
     package var format: ClusterFormat
@@ -49,11 +45,6 @@ package struct AdmissionFacts: Sendable {
     package var registered: Incarnation?
     /// Whether this node's replica of the tree has any entry.
     package var hasTree = false
-    package var initialVoters: InitialVoters = .includeThisNode
-    /// When this node's cluster was created; nil until the node may vote and has read the tree.
-    package var founded: WallTime?
-    /// The time on which the cluster's clocks agree.
-    package var time = WallTime(milliseconds: 0)
     /// The cluster ids of this node and of the caller.
     package var ids = (own: ClusterID.unknown, caller: ClusterID.unknown)
 

@@ -19,8 +19,8 @@ package import Settings
 /// notice if they belong to another cluster by now.
 ///
 /// A registered node calls its *silent* peers, to which it has no link. Such a peer may have lost
-/// its disk, and with a configuration file that names only itself it would otherwise create a
-/// second cluster. Between these calls the node tries its seeds, because the peer may have a new
+/// its disk, and with a configuration file that names only itself it would otherwise never find
+/// its cluster. Between these calls the node tries its seeds, because the peer may have a new
 /// address and no seeds of its own.
 ///
 /// A replica of the tree may be outdated. So no record is ever forgotten, a removed node stays
@@ -38,12 +38,8 @@ package struct RosterKeeper: Sendable {
         case follow
         /// Take over this cluster id.
         case adopt(ClusterID)
-        /// This empty node must join an existing cluster and wait for its node list, instead of
-        /// creating a cluster.
+        /// This empty node must join an existing cluster and wait for its node list.
         case awaitRoster
-        /// Stop taking part in this node's cluster, whose id has this nonce. That cluster is new,
-        /// and `caller` lists this node as a node of an older cluster.
-        case standAside(nonce: UInt64, caller: NodeID)
         case refuse(NodeRefusal)
         case observe(RosterObservation)
     }
@@ -59,12 +55,8 @@ package struct RosterKeeper: Sendable {
         }
     }
 
-    /// How long an empty node waits before it creates a cluster. If it has only lost its disk, a
-    /// node of its old cluster calls it within this time.
-    package static let foundingDelay: Duration = .seconds(1)
     private static let joinInterval: Duration = .milliseconds(200)
-    /// Short enough that an empty peer is called before it creates a cluster.
-    private static let callInterval: Duration = foundingDelay / 2
+    private static let callInterval: Duration = .milliseconds(500)
     /// A seed that hangs delays the calls to silent peers, so the search among seeds is slower.
     private static let searchInterval: Duration = .seconds(3)
     /// A node that starts gets this time to register before it calls its peers.
@@ -72,12 +64,6 @@ package struct RosterKeeper: Sendable {
     /// How long another process with this node's id must be reported before this node gives up. A
     /// process that has just died still counts as alive for 1.5 s.
     private static let aliveDelay: Duration = .seconds(2)
-    /// An empty node assumes that the initial voters of `g0` are absent after this time without a
-    /// link to any of them.
-    private static let initialVotersTimeout: Duration = .seconds(5)
-    /// For this long after its creation, a cluster stands aside (stops taking part) if an older
-    /// cluster claims its nodes, that is, lists them as its own.
-    private static let foundingGraceMilliseconds: Int64 = 10 * 60 * 1_000
 
     /// Whether a peer has the same cluster id as the seeds.
     private enum PeerFinding: Sendable { case hasIDOfSeeds, unrelated, unanswered }
@@ -95,16 +81,9 @@ package struct RosterKeeper: Sendable {
     /// or the origin, which names the backup of a restored cluster.
     package var clusterID: ClusterID
     package private(set) var otherClusters = OtherClusters()
-    /// The nonce that the operator has given with `--keep-log`. The cluster with this nonce does
-    /// not stand aside, although an older cluster claims its nodes.
-    package var keptNonce: UInt64?
-    /// Whether another node may have counted this one among the initial voters of a new cluster.
-    /// These are the voters of `g0` by the configuration file, which create (bootstrap) the
-    /// cluster.
-    private var mayBeInitialVoter = false
-    /// When this node started, or when a call from another cluster last found it linked to an
-    /// initial voter of `g0`.
-    private var initialVoterSeenAt: Instant
+    /// Whether this node has the order to found a cluster, or another node may have counted it
+    /// among the initial voters of a new cluster.
+    private var isFounding = false
     /// If all seeds have shown another cluster id, this node calls its peers to find out whether
     /// they have that id too. These are the results so far.
     private var peersOfSeeds = SortedMap<NodeID, PeerFinding>()
@@ -136,7 +115,6 @@ package struct RosterKeeper: Sendable {
         (known, self.clusterID, isCalling) = (saved, clusterID, !seeds.isEmpty)
         nextCall = isCalling ? now : now + Self.firstCallDelay
         search = (now + Self.searchInterval, 0)
-        initialVoterSeenAt = now
         if !saved.isEmpty { announceChange() }
     }
 
@@ -212,22 +190,19 @@ package struct RosterKeeper: Sendable {
         metOtherCluster(id, at: address ?? "\(peer)", at: now)
     }
 
-    private mutating func metOtherCluster(
-        _ id: ClusterID, at address: String, claim: OtherClusters.Claim? = nil, at now: Instant
-    ) {
-        let sighting = OtherClusters.Sighting(
-            address: address, id: id, ownID: clusterID, claim: claim)
+    private mutating func metOtherCluster(_ id: ClusterID, at address: String, at now: Instant) {
+        let sighting = OtherClusters.Sighting(address: address, id: id, ownID: clusterID)
         otherClusters.record(sighting, at: now)
         directives.append(.observe(.otherCluster(sighting)))
     }
 
     // MARK: Being called
 
-    /// Call this when a peer's replica of `g0` has sent a message. If this node has no cluster id
-    /// yet, the message is part of the bootstrap of a new cluster.
-    package mutating func heardCoordinationGroup() {
-        mayBeInitialVoter = true
-        if isPlanted(.claimDuringBootstrap) { mayBeInitialVoter = false }
+    /// Call this when the order to found a cluster has come, or a peer's replica of `g0` has sent a
+    /// message. If this node has no cluster id yet, that message is part of a founding.
+    package mutating func foundingBegan() {
+        isFounding = true
+        if isPlanted(.claimDuringBootstrap) { isFounding = false }
     }
 
     /// Returns the answer to a call, and the record to write to the tree if the caller's record is
@@ -240,14 +215,12 @@ package struct RosterKeeper: Sendable {
         var facts = facts
         facts.ids = (clusterID, caller.clusterID)
         if node == own { facts.running = self.registration.incarnation }
-        var claim: OtherClusters.Claim?
         if caller.addressee == own, caller.clusterID.nonce != nil, !peers.contains(node) {
             joinIfEmpty(caller, at: registration.peerAddress, facts, at: now)
-            claim = giveWayIfNew(to: caller, founded: registration.clusterFounded, facts)
         }
         let decision = facts.decide(on: registration, of: node)
         if decision.answer == .otherClusterID {
-            metOtherCluster(caller.clusterID, at: registration.peerAddress, claim: claim, at: now)
+            metOtherCluster(caller.clusterID, at: registration.peerAddress, at: now)
         }
         // If a majority of the nodes has new addresses, no record can be written until they have
         // found each other. So a node without an up-to-date node list takes the caller's new
@@ -268,38 +241,14 @@ package struct RosterKeeper: Sendable {
         _ caller: PeerCaller, at address: String, _ facts: AdmissionFacts, at now: Instant
     ) {
         // Links spread a cluster id from node to node. If this node adopted the caller's id during
-        // a bootstrap, the new cluster would get the id of the older cluster. Only the initial
-        // voters know of a bootstrap, so other nodes leave the decision to them.
-        if facts.initialVoters == .linked { initialVoterSeenAt = now }
-        let mayDecide: Bool =
-            facts.initialVoters == .includeThisNode
-            || now - initialVoterSeenAt >= Self.initialVotersTimeout
-        let isEmpty = clusterID == .unknown && !facts.hasTree && !mayBeInitialVoter && mayDecide
+        // a founding, the new cluster would get the id of the older cluster.
+        let isEmpty = clusterID == .unknown && !facts.hasTree && !isFounding
         guard isEmpty || clusterID == caller.clusterID, known.isEmpty, seeds.isEmpty else { return }
         seeds = SeedList([address])
         (isCalling, nextCall) = (true, now)
         directives.append(.observe(.called(by: caller.node)))
         directives.append(.awaitRoster)
         directives.append(.adopt(caller.clusterID))
-    }
-
-    /// Handles a claim on a node that already belongs to another cluster, which stands aside if it
-    /// is new. Returns nil if this node's cluster was restored from a backup, or is the older
-    /// cluster.
-    private mutating func giveWayIfNew(
-        to caller: PeerCaller, founded callerFounded: WallTime?, _ facts: AdmissionFacts
-    ) -> OtherClusters.Claim? {
-        guard !clusterID.fits(caller.clusterID), !clusterID.isRestored, let nonce = clusterID.nonce,
-            let founded = facts.founded, callerFounded ?? founded <= founded
-        else { return nil }
-        // A creation time far in the future is from a wrong clock, and must not extend the grace
-        // period.
-        let age = (facts.time.milliseconds &- founded.milliseconds).magnitude
-        if age < Self.foundingGraceMilliseconds, keptNonce != nonce {
-            directives.append(.observe(.calledTooLate(by: caller.node, nonce: nonce)))
-            directives.append(.standAside(nonce: nonce, caller: caller.node))
-        }
-        return callerFounded == nil ? .ofUnknownAge : .ofOlderCluster
     }
 
     // MARK: Calling
@@ -431,9 +380,8 @@ package struct RosterKeeper: Sendable {
             + peers.filter { peersOfSeeds[$0] == .unanswered }
     }
 
-    /// Records whether the peer has the cluster id of the seeds. If this node's call makes the peer
-    /// stand aside, the peer restarts, often before it has sent its answer. So a peer that gives no
-    /// answer is called a second time, after all others.
+    /// Records whether the peer has the cluster id of the seeds. A peer that gives no answer may be
+    /// restarting, so it is called a second time, after all others.
     private mutating func compareWithSeeds(
         _ peer: NodeID, _ result: PeerCallResult, otherID: ClusterID?
     ) {
@@ -449,8 +397,8 @@ package struct RosterKeeper: Sendable {
 
     /// Stops this node if all seeds have another cluster id, and either no peer has that id or the
     /// seeds' cluster was restored from a backup. Otherwise the seeds may be peers that have lost
-    /// their disks, and this node may have the last replicas. It then keeps running, so that its
-    /// calls make them stand aside.
+    /// their disks, and this node may have the last replicas. It then keeps running, so that it
+    /// can call them again when they are empty.
     private mutating func endIfSeedsAreStrangers() {
         guard idOfSeeds != nil, let refusal = seeds.otherClusterID else { return }
         if peersOfSeeds.values.contains(.hasIDOfSeeds) {

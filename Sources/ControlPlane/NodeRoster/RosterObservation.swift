@@ -8,22 +8,12 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     case waiting(seed: String)
     case joined
     /// A node of an existing cluster has contacted this node, which has no node list yet. So this
-    /// node joins that cluster instead of creating one.
+    /// node joins that cluster.
     case called(by: NodeID)
-    /// This node had just created a new cluster when a node of an older cluster contacted it.
-    case calledTooLate(by: NodeID, nonce: UInt64)
+    /// This node has started without data and without seeds. `advice` says what it waits for.
+    case empty(advice: String)
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)
-
-    /// For the log and for `clusterctl problems`: the text about a node that has created a second
-    /// cluster, with the steps to keep either cluster.
-    package static func adviceForSecondCluster(nonce: UInt64, caller: NodeID) -> String {
-        "takes no part, since it has created a new cluster but \(caller) lists it in an older one."
-            + " Keep the data of \(caller). To return to the older cluster and give up what the new"
-            + " one has stored, stop all nodes of the new one and move their data directories away."
-            + " To keep the new cluster, stop the older one, and start this node with --keep-log"
-            + " \(nonce) (see emergencies.md in the manual)"
-    }
 
     public var logLine: LogLine {
         switch self {
@@ -42,11 +32,7 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
                 "roster.was_called",
                 "\(node) knows this node as a member: asking it for the roster",
                 .peer(node))
-        case .calledTooLate(let node, let nonce):
-            .error(
-                "roster.founded_second_cluster",
-                "this node " + Self.adviceForSecondCluster(nonce: nonce, caller: node),
-                .peer(node))
+        case .empty(let advice): .info("roster.awaited_cluster", "this node " + advice)
         case .otherCluster(let sighting):
             .warn("roster.met_other_cluster", "\(sighting)").oncePerMinute
         case .undecodable(let failure):

@@ -32,9 +32,6 @@ public struct NodeRegistration: Hashable, Sendable {
     /// They are not part of `files`, because they change while a node runs, and keep no node from
     /// joining.
     public var accounts: AccountRules?
-    /// When the node's cluster was created, if that is known. It is only sent in calls between
-    /// nodes, and is not stored in the tree.
-    public var clusterFounded: WallTime?
 
     public init(
         host: String, zone: String, incarnation: Incarnation,
@@ -89,9 +86,6 @@ extension NodeRegistration {
             json.key("accounts")
             accounts.write(into: &json)
         }
-        if let clusterFounded {
-            json.member("cluster_founded", UInt64(clamping: clusterFounded.milliseconds))
-        }
         json.endObject()
         return json.take()
     }
@@ -127,7 +121,6 @@ extension NodeRegistration {
         version = object["version"]?.string ?? ""
         isDraining = object["draining"]?.bool ?? false
         formats = try Self.formats(object["formats"])
-        clusterFounded = object["cluster_founded"]?.integer.map { WallTime(milliseconds: $0) }
         if let value = object["files"] { files = try FileHashes(value) }
         if let value = object["accounts"] { accounts = try AccountRules(value) }
     }

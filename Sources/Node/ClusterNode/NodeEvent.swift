@@ -170,9 +170,8 @@ public enum NodeDirective: Sendable {
     /// The cluster does not admit this node. End the process at once. A supervisor should not start
     /// it again.
     indirect case refuse(NodeRefusal)
-    /// End the process at once and start it again. Either the node has set its log aside, because
-    /// the disk was rolled back to an older state. Or it has recorded that it must take no part,
-    /// because it has founded a cluster although it belongs to another one.
+    /// End the process at once and start it again. The node has set its log aside, because the disk
+    /// was rolled back to an older state.
     case restart
     /// The graceful stop is complete: everything is sent and durable.
     case finished

@@ -31,6 +31,7 @@ extension NodeInstance {
 
         directives += disk.directives
         node.carryOutRoster(at: moment, into: &directives)
+        node.awaitClusterIfEmpty(at: moment, into: &directives)
         // Leftovers are unfinished files and unused snapshots from a crash. Left files are logs and
         // snapshots that the node has abandoned after damage or a rollback of its disk.
         node.storage.started(

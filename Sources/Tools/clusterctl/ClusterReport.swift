@@ -109,9 +109,17 @@ struct ClusterReport {
         let tables = [
             NodeTable.table(nodes, zones: zones), GroupSummary.table(groups, down: responses.down),
         ]
-        let paragraphs = [neededText, diagnosis.text, verdict].filter { !$0.isEmpty }
+        let paragraphs = [neededText, diagnosis.text, emptyText, verdict].filter { !$0.isEmpty }
         return line + tables.map { "\n" + $0.text }.joined() + GroupSummary.remarks(groups)
             + paragraphs.map { "\n" + $0 }.joined()
+    }
+
+    /// Says what the empty nodes wait for.
+    private var emptyText: String {
+        let empty: [NodeID] = nodes.filter(\.isEmpty).map(\.node)
+        guard !empty.isEmpty else { return "" }
+        let subject: String = (empty.count == 1 ? "" : "Each of ") + Diagnosis.names(empty)
+        return "\(subject) \(NodeStatus.adviceForEmptyNode)\n"
     }
 
     /// The nodes, if the cluster is healthy and runs on a single machine; otherwise empty.

@@ -121,6 +121,7 @@ enum ErrorAdvice {
             "coordination_group", "g0 cannot be split, nor recovered while nodes run.",
             "To recover it, use `chatnode --recover-coordination`."
         ),
+        ("cluster_exists", "The node belongs to a cluster already.", "Found no other one on it."),
         ("not_registered", "The node is not registered.", "Give g0 its majority back first."),
         (
             "old_format", "The cluster still writes an older format.",

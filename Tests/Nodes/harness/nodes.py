@@ -97,6 +97,8 @@ class Cluster(contextlib.ExitStack):
         super().__init__()
         self.folder = folder or pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.host, self.tls = host, None
+        # Whether the next node that starts is the first, and the process of `cluster init`.
+        self.is_first_start, self.founding = True, None
         # By node: its process, its own configuration file, and a folder with other programs.
         self.running, self.node_files, self.programs = {}, {}, {}
         ports = free_ports()
@@ -165,10 +167,24 @@ class Cluster(contextlib.ExitStack):
 
     def start_node(self, node, *options, program="chatnode"):
         command = self.node_command(node, *options, program=program)
+        # Nodes of earlier releases need no order.
+        is_current = self.programs.get(node, PROGRAMS) / program == PROGRAMS / "chatnode"
+        if self.is_first_start and is_current and not any(self.folder.glob("state/n*/wal-*")):
+            self.found()
+        self.is_first_start = False
         with open(self.folder / "log", "ab") as log:
             process = subprocess.Popen(command, stderr=log, env=self.environment(node))
         self.running[node] = self.enter_context(process)
         self.callback(process.kill)
+
+    def found(self):
+        """Begins `cluster init`, which waits for the nodes. It gives no order once one has data."""
+        file = self.node_files.get(0, self.folder / "cluster.json5")
+        command = self.command("clusterctl", "cluster", "init", "--wait", "600")
+        command[command.index("--config") + 1] = file
+        quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+        self.founding = self.enter_context(subprocess.Popen(command, **quiet))
+        self.callback(self.founding.kill)
 
     def launch(self):
         """Starts the nodes that are not in `running`, and does not wait for them."""
@@ -180,6 +196,10 @@ class Cluster(contextlib.ExitStack):
         self.launch()
         status = self.run("clusterctl", "status", "--wait", "60")
         assert status.returncode == 0, status.stderr + self.log()
+        # Its requests must not show in what a test counts.
+        if self.founding:
+            self.founding.kill()
+            self.founding.wait()
 
     def stop(self, *nodes, seconds=60):
         """Sends SIGTERM to these nodes at once. Each must end cleanly."""

@@ -39,9 +39,11 @@ extension SimulatedCluster {
         let incarnation = Incarnation(seed >> 8)
         let moment = nodes[node].clock.moment(at: now)
         tally.count("NodeStarts")
+        var ordered: NodePlan = plans[node]
+        ordered.hasFoundingOrder = isFounding
         do throws(NodeStartFailure) {
             let instance = try NodeInstance.start(
-                plans[node],
+                ordered,
                 files: StoredFiles(
                     nodes[node].disk.contents, unreadable: nodes[node].disk.unreadable,
                     freeBytes: nodes[node].space.usableBytes),

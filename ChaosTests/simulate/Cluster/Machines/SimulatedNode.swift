@@ -3,7 +3,9 @@ import ClusterNode
 import FaultTesting
 import LogStorage
 import NodeRoster
+import Placement
 import Raft
+import Settings
 
 /// One node's machine: clock and disk, which outlive the process, and the process itself.
 struct SimulatedNode: Sendable {
@@ -113,6 +115,13 @@ struct SimulatedNode: Sendable {
     }
 
     var isUp: Bool { !process.isEmpty }
+    var leadsCoordination: Bool {
+        process.first?.consensus(of: GroupNumbers.coordination)?.isLeader == true
+    }
+    /// Whether its replica of the coordination group has voters, and so belongs to a cluster.
+    var hasCoordination: Bool {
+        process.first?.consensus(of: GroupNumbers.coordination)?.isPassive == false
+    }
     /// Whether it must run once the faults have ended.
     var mayRun: Bool { status != .refused && status != .outside }
 

@@ -38,7 +38,7 @@ struct LostDisks: Caller {
     }
 
     /// The losses that this cluster allows. With three nodes, wiping all of a group's disks would
-    /// just give a new cluster. With more, every other node is a witness, and the operator cannot
+    /// leave no cluster at all. With more, every other node is a witness, and the operator cannot
     /// give them all up with `--keep-log`.
     private var kinds: [Kind] {
         let (plan, isSmall) = (cluster.plan, cluster.members.count <= 3)

@@ -116,6 +116,7 @@ struct OtherLife: Caller {
         cluster.transcript.record(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
         stop(cluster.members)
         for node in cluster.members { cluster.plans[node].formats = .first ... .oldestServed }
+        cluster.isFounding = true
         replaceDisks(of: cluster.members)
         try settle()
         let keepsake = try writeKeepsake()

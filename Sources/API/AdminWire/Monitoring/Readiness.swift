@@ -36,6 +36,8 @@ public struct Readiness: AdminShape {
     /// Whether the node confirms whole replicas. `clusterctl` of 0.9 does not accept `ready`
     /// without this.
     public var isWhole: Bool
+    /// What an empty node waits for; nil for any other node.
+    public var advice: String?
 
     public init(_ status: Status, isWhole: Bool = false) {
         (self.status, self.isWhole) = (status, isWhole)
@@ -44,11 +46,13 @@ public struct Readiness: AdminShape {
     public func writeMembers(into json: inout JSONWriter) {
         json.member("status", status.rawValue)
         if isWhole { json.member("whole", true) }
+        if let advice { json.member("advice", advice) }
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "readiness")
         status = try fields.choice("status")
         isWhole = try fields.flagIfAny("whole")
+        advice = try fields.textIfAny("advice")
     }
 }

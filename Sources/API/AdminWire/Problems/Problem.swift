@@ -28,14 +28,6 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    /// Whether this is a critical `other_cluster`: an older cluster still counts nodes of this one
-    /// as its own. That happens if nodes lose their data and form a new cluster, while another node
-    /// still has the old data.
-    var isClaimOfOlderCluster: Bool {
-        code == ProblemCode.otherCluster.rawValue
-            && severity == ProblemCode.Severity.critical.rawValue
-    }
-
     /// The node's disk or link is so slow that an election which needs it may fail.
     public var isTooSlowToElect: Bool {
         [.diskSlow, .linkSlow].contains(ProblemCode(rawValue: code))

@@ -30,6 +30,8 @@ public enum AdminDirective: Sendable {
     /// Sends a request to the S3 bucket at this address, and resumes the operation with its answer.
     case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
+    /// Lets this empty node found a cluster with the other nodes of its configuration file.
+    case foundCluster
     /// Remembers the digests (hashes) of these groups' states for later status reports.
     case keepDigests([GroupStatus])
     /// Remembers what this readiness probe has found, for later probes.

@@ -14,14 +14,14 @@ extension AdminOperations {
         }
 
     /// The routes that also work while the cluster has an old format: those that an operator needs
-    /// to understand and to carry out the upgrade.
+    /// to understand and to carry out the upgrade. An empty node has no format at all.
     private static let forAnyFormat: [AdminPath] =
         monitoring.map(\.path) + [
             AdminRoutes.status.path, AdminRoutes.nodes.path, AdminRoutes.groups.path,
             AdminRoutes.shards.path, AdminRoutes.ring.path, AdminRoutes.placement.path,
             AdminRoutes.upgrade.path, AdminRoutes.beginUpgrade.path, AdminRoutes.finishUpgrade.path,
             AdminRoutes.settings.path, AdminRoutes.znode.path, AdminRoutes.sessions.path,
-            AdminRoutes.roster.path, AdminRoutes.storage.path,
+            AdminRoutes.roster.path, AdminRoutes.storage.path, AdminRoutes.foundCluster.path,
         ]
 
     package static var paths: [AdminPath] { all.map { $0.path } }

@@ -13,12 +13,27 @@ extension AdminOperations {
         .passing(AdminRoutes.changeGroup) { input, _ in [.changeGroup(input.subject, input.body)] },
         .passing(AdminRoutes.znode) { input, _ in [.readTree(.znode(input))] },
         .passing(AdminRoutes.sessions) { _, _ in [.readTree(.sessions)] },
+        .operation(FoundCluster.self),
         .operation(ListNodes.self), .operation(ListGroups.self), .operation(ListShards.self),
         .operation(ShowRing.self), .operation(ShowRingOwner.self), .operation(ShowPlacement.self),
         .operation(ShowUpgrade.self), .operation(ShowSettings.self), .operation(ChangeSetting.self),
         .passing(AdminRoutes.beginUpgrade) { input, _ in [.upgrade(.begin, input)] },
         .passing(AdminRoutes.finishUpgrade) { input, _ in [.upgrade(.finish, input)] },
     ]
+}
+
+/// Takes the order of `clusterctl cluster init`. The response does not wait for the cluster.
+struct FoundCluster: AdminOperation {
+    static let route = AdminRoutes.foundCluster
+    let input: NoInput
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.isEmpty else {
+            let message = "this node belongs to a cluster already"
+            return [.respond(.refusal(409, "cluster_exists", message))]
+        }
+        return [.foundCluster, respond(NodeStatus(of: node, at: moment))]
+    }
 }
 
 struct ListNodes: AdminOperation {

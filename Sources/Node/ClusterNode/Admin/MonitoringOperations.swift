@@ -33,7 +33,9 @@ struct CheckReadiness: AdminOperation, ResumedSteps {
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let state = node.state
         guard state == .ready else {
-            return [answer(Readiness(state == .stopping ? .stopping : .starting))]
+            var readiness = Readiness(state == .stopping ? .stopping : .starting)
+            if node.isEmpty { readiness.advice = "this node " + NodeStatus.adviceForEmptyNode }
+            return [answer(readiness)]
         }
         // A drained node still serves, but load balancers should send it no clients.
         guard !node.tables.isDrained(node.plan.node) else { return [answer(Readiness(.draining))] }

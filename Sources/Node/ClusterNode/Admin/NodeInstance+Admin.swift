@@ -133,6 +133,7 @@ extension NodeInstance {
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
             case .beginScrub: history.beginScrub(at: now)
+            case .foundCluster: foundCluster(at: moment)
             case .keepDigests(let groups): monitor.call { $0.rememberDigests(of: groups) }
             case .keepReadiness(let readiness): admin.call { $0.readiness = readiness }
             case .report:

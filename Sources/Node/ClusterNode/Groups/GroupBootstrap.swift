@@ -9,23 +9,18 @@ import Settings
 /// The configuration file names initial voters for every group. It may have changed since the group
 /// was created, so the file counts only as long as no node has data of the group. The coordination
 /// tree shows whether a group exists, because a group's first leader writes its voters there. The
-/// coordination group itself is created before there is a tree, so its creator asks the nodes that
-/// the file names instead.
+/// coordination group itself is created before there is a tree, and only on an operator's order:
+/// see `NodeInstance.foundCluster`.
 enum GroupBootstrap {
-    /// The initial voters that count before this node has read the coordination tree. Only the
-    /// coordination group has any, and only if nothing shows that the cluster exists already. It
-    /// does exist if the node joins through other nodes (`seeds`), or if its disk has a cluster id
-    /// (`isFounded`) or lists nodes that the configuration file lacks (`isOutgrown`).
+    /// The nodes that begin with an empty replica, before they have read the coordination tree.
+    /// Only the coordination group has any, and only if nothing shows that the cluster exists
+    /// already. It does exist if the node joins through other nodes (`seeds`), or if its disk has a
+    /// cluster id (`isFounded`) or lists nodes that the configuration file lacks (`isOutgrown`).
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
         var counts = group.kind == .coordination
         if isPlanted(.groupsCreatedFromFile) { counts = true }
         return counts && plan.groups.contains(group) ? group.initialVoters : []
-    }
-
-    /// Whether this node creates the coordination group unless it learns of a cluster first.
-    static func foundsCluster(_ plan: NodePlan) -> Bool {
-        plan.coordinationGroup.flatMap { votersAtStart(of: $0, in: plan).first } == plan.node
     }
 
     /// Creates the group if the tree assigns it to this node and no node has data of it.

@@ -41,11 +41,8 @@ extension NodeInstance {
         readings.findings =
             Symptom.largeGroups(on: self) + PlacementReview(on: self).symptoms
             + peers.delays.linkSymptoms(places: tables.nodes)
-            + roster.read { $0.otherClusters.recent(at: now) }.map { sighting -> Symptom in
-                var symptom = Symptom(.otherCluster, detail: "\(sighting)")
-                // With a `claim`, the other cluster says that nodes of this one belong to it.
-                symptom.isCritical = sighting.claim != nil
-                return symptom
+            + roster.read { $0.otherClusters.recent(at: now) }.map {
+                Symptom(.otherCluster, detail: "\($0)")
             }
         if let symptom = unfinishedUpgrade { readings.findings.append(symptom) }
         return readings

@@ -5,7 +5,6 @@ import Hooks
 import LogStorage
 import Monitoring
 import NodeReplicas
-internal import NodeRoster
 import Placement
 import Replication
 import Settings
@@ -24,6 +23,7 @@ extension NodeStatus {
         rssBytes = vitals.residentBytes
         connections = UInt64(node.gateway.read { $0.counters.connections })
         obstacles = Self.obstacles(on: node)
+        isEmpty = node.isEmpty
         if node.peers.clusterID.mustBeStored { clusterID = node.peers.clusterID }
         dropped = node.peers.droppedCounts.filter { $0.count > 0 }
         if let space = node.storage.space {
@@ -41,11 +41,7 @@ extension NodeStatus {
     /// not fit its cluster.
     private static func obstacles(on node: borrowing NodeInstance) -> [String] {
         var obstacles: [String] = []
-        if let secondCluster = node.rollback.secondCluster {
-            obstacles.append(
-                RosterObservation.adviceForSecondCluster(
-                    nonce: secondCluster.number, caller: secondCluster.witness))
-        } else if node.rollback.phase == .standingAside {
+        if node.rollback.phase == .standingAside {
             obstacles.append(
                 "takes no part, since the others have gone on with an older copy of a disk, or are"
                     + " another cluster. It may have the only copy of the newest messages: to give"

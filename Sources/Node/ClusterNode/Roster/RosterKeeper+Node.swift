@@ -15,9 +15,6 @@ extension RosterKeeper {
         self.init(
             of: plan.node, NodeRegistration(of: plan, incarnation: incarnation),
             fileNodes: plan.nodes, seeds: plan.seeds, saved: saved, clusterID: clusterID, at: now)
-        // The operator's `--keep-log` can also name the nonce of a new cluster's id. That cluster
-        // then keeps serving, although an older cluster claims its nodes.
-        keptNonce = plan.keptLog
     }
 }
 
@@ -31,12 +28,5 @@ extension AdmissionFacts {
         running = node.peers.runningProcesses(at: moment)[caller]
         registered = node.replicas.registration(of: caller)?.incarnation
         hasTree = node.replicas.lastIndex(of: GroupNumbers.coordination) > .zero
-        if let voters = node.plan.coordinationGroup?.initialVoters, !voters.contains(node.plan.node)
-        {
-            let links: [NodeID] = node.peers.linkedNodes
-            initialVoters = voters.contains(where: links.contains) ? .linked : .unlinked
-        }
-        if node.isReady { founded = node.tables.began }
-        time = node.agreed(moment).wall
     }
 }

@@ -132,7 +132,6 @@ extension NodeInstance {
             case .keepLog(let replaced):
                 directives.append(.observe(.logKept))
                 for group in replaced { removeReplica(of: group, at: moment, into: &directives) }
-            case .restart: directives.append(.restart)
             case .foundRolledBack(let node, let mark):
                 directives.append(
                     .observe(

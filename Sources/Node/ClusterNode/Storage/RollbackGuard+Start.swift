@@ -44,7 +44,6 @@ extension RollbackGuard {
         var start = Circumstances()
         start.clusterID = point.clusterID
         start.groups = recovery.groups.filter(\.value.hasData).map(\.key)
-        start.wouldFound = !recovery.hasActed && GroupBootstrap.foundsCluster(plan)
         start.keepsLog =
             plan.isLogPutBack || plan.keptLog != nil && plan.keptLog == point.marks?.verdict?.number
         self.init(

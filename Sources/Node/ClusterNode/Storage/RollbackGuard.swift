@@ -1,6 +1,5 @@
 import Base
 import LogStorage
-internal import NodeRoster
 import Settings
 
 /// Notices that this node's disk was rolled back: an older image or backup was put back, or an old
@@ -36,8 +35,7 @@ package struct RollbackGuard: Sendable {
         case waiting
         /// This log was rolled back: the node is about to start again without it.
         case leaving
-        /// A rolled-back peer has taken part again, or this node has founded a second cluster by
-        /// mistake. An operator has to choose which data to keep.
+        /// A rolled-back peer has taken part again. An operator has to choose which data to keep.
         case standingAside
     }
 
@@ -53,8 +51,6 @@ package struct RollbackGuard: Sendable {
         /// The operator's order to use the log takes effect. This node's replicas of these groups
         /// must still be removed, because their leaders know that they had more entries.
         case keepLog(except: [ReplicaGroupID])
-        /// The node has saved that it takes no part, and must restart.
-        case restart
         /// A peer that has already voted or stored entries has a shorter log than this node
         /// remembers.
         case foundRolledBack(NodeID, LogMark)
@@ -65,18 +61,14 @@ package struct RollbackGuard: Sendable {
         package var clusterID = ClusterID.unknown
         /// The groups of which the log has data.
         package var groups: [ReplicaGroupID] = []
-        /// The node would found a cluster. It first gives the nodes of an existing one the time to
-        /// connect to it.
-        package var wouldFound = false
         /// An operator has ordered to use this log, whatever peers remember.
         package var keepsLog = false
 
         package init() {}
     }
 
-    /// How long a peer that neither answers nor refuses connections is waited for. An empty node
-    /// founds a cluster only afterwards.
-    package static let answerTimeout: Duration = RosterKeeper.foundingDelay
+    /// How long a peer that neither answers nor refuses connections is waited for.
+    package static let answerTimeout: Duration = .seconds(1)
     /// The delay before the peers' log positions are saved, counted from the first change or from a
     /// peer's last start. So data directories that are copied one node after the other, within
     /// seconds, do not look rolled back.
@@ -108,7 +100,6 @@ package struct RollbackGuard: Sendable {
     private var awaited: Set<NodeID>
     /// Whether the node is joining. It cannot ask its peers before it has the node list.
     private var isJoining: Bool
-    private var wouldFound: Bool
     /// The groups that may still need this log if it was rolled back, and those whose leaders have
     /// said that they do not (`released`).
     private var groups: (needing: [ReplicaGroupID], released: [ReplicaGroupID])
@@ -116,7 +107,6 @@ package struct RollbackGuard: Sendable {
     private var keepAt: Instant?
     /// The highest number of a log of this node that a peer has named while the node waits.
     private var highestLog: UInt32 = 0
-    private var restartsWhenSaved = false
     private(set) var rolledBackPeers = RolledBackPeers()
     private var saveAt: Instant?
     private var directives = DirectiveQueue<Directive>()
@@ -129,7 +119,7 @@ package struct RollbackGuard: Sendable {
         isJoining: Bool = false, _ start: Circumstances = Circumstances(), at now: Instant
     ) {
         self.isJoining = isJoining
-        (wouldFound, groups) = (start.wouldFound, (start.groups, []))
+        groups = (start.groups, [])
         // A log without the file `marks` comes from a program that did not number logs, and counts
         // as the first.
         self.saved = saved ?? LogMarks(log: frame == nil ? 0 : 1)
@@ -158,10 +148,6 @@ package struct RollbackGuard: Sendable {
         phase == .waiting && keepAt == nil ? saved.verdict.map { ($0, groups.needing) } : nil
     }
 
-    /// Why the node stands aside, if it has founded a second cluster although it belongs to an
-    /// older one.
-    var secondCluster: RollbackVerdict? { phase == .standingAside ? saved.verdict : nil }
-
     package var takesPart: Bool { phase == .takingPart }
     package var hasDirectives: Bool { !directives.isEmpty }
     package mutating func takeDirectives() -> [Directive] { directives.take() }
@@ -186,29 +172,15 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// The node has learned more of its cluster's id. An id with a nonce shows that the cluster has
-    /// been founded already.
+    /// The node has learned more of its cluster's id.
     package mutating func follow(_ id: ClusterID, at now: Instant) {
         saved.clusterID = id
         if id.mustBeStored, phase != .leaving { saveAt = now }
-        if id.nonce != nil { wouldFound = false }
-        decideIfAllAnswered()
     }
 
     /// A member of the cluster has connected to this empty node, which now asks it for the node
     /// list.
     package mutating func awaitRoster() { if isAsking { isJoining = true } }
-
-    /// The node has founded a cluster although it belongs to another one.
-    ///
-    /// An operator who wants to keep the new cluster names the verdict's number with `--keep-log`.
-    /// That number is the nonce of the new cluster's id, so it is the same on all its nodes.
-    package mutating func standAside(nonce: UInt64, caller: NodeID) {
-        guard phase != .standingAside else { return }
-        saved.verdict = RollbackVerdict(number: nonce, witness: caller, remembered: began)
-        (phase, saved.isLeft, restartsWhenSaved) = (.standingAside, true, true)
-        save()
-    }
 
     // MARK: Reports to peers
 
@@ -332,7 +304,7 @@ package struct RollbackGuard: Sendable {
     }
 
     private mutating func decideIfAllAnswered() {
-        guard awaited.isEmpty, isAsking, !isJoining, !wouldFound else { return }
+        guard awaited.isEmpty, isAsking, !isJoining else { return }
         decide()
     }
 
@@ -435,7 +407,6 @@ package struct RollbackGuard: Sendable {
 
     /// The newest content of the file `marks` is durable.
     package mutating func didSave() {
-        if restartsWhenSaved { return directives.append(.restart) }
         guard phase == .numbering else { return }
         phase = .takingPart
         directives.append(.takePart)

@@ -52,6 +52,10 @@ final class OwnNodes {
     /// preferred leader.
     func startAll() throws(BenchFailure) {
         for node in nodes { try start(node) }
+        // A node refuses the order if the others have taken it into the new cluster already.
+        for node in nodes {
+            _ = try perform(try cluster.call(AdminRoutes.foundCluster(), to: node), meanwhile: idle)
+        }
         try awaitSettled()
     }
 

@@ -75,7 +75,8 @@ struct ClusterCreateCommand: Command {
         return """
             Wrote \(NewCluster.fileName) and secrets to \(folder).
             Copy both to \(NewCluster.installedFolder) on each machine, owned by the user rookery. Then:
-            \(Table.facts(starts).text)Apps on other machines need a certificate in "tls", or their network in "trustedNetworks".
+            \(Table.facts(starts).text)When all nodes run, found the cluster, once: clusterctl cluster init
+            Apps on other machines need a certificate in "tls", or their network in "trustedNetworks".
 
             """
     }

@@ -374,17 +374,6 @@ struct BadDayTests {
         #expect(Redundancy(problems).isComplete == isGreen)
     }
 
-    @Test("an older cluster that had these nodes is critical, and its data is to be kept")
-    func olderCluster() {
-        var cluster = Cluster()
-        var symptom = Symptom(.otherCluster, detail: "the node at b:1")
-        symptom.isCritical = true
-        for node in 0..<2 { cluster.survey.reports[node].health?.symptoms = [symptom] }
-        let problems = Diagnosis.problems(in: cluster.survey)
-        #expect(problems.map(\.severity) == ["critical"] && !Redundancy(problems).isComplete)
-        #expect(problems.first?.todo.hasPrefix("Keep the data") == true)
-    }
-
     @Test("the shapes of cancellations, upgrades and needed domains are read as they were written")
     func shapes() throws {
         try expectRoundTrip(MoveCancelled(group: Self.group, voters: [NodeID(1)], outcome: .done))

@@ -77,6 +77,8 @@ final class ProxiedCluster {
             try node.run()
             nodes[number] = node
         }
+        // It changes nothing after the first start.
+        try await control("cluster", "init", "--wait", "60")
         try await control("status", "--wait", "60")
     }
 

@@ -181,6 +181,7 @@ struct JoinTests {
         var cluster = try running()
         let (files, oldID) = (cluster.nodes[2].files, try cluster.clusterID(at: 2))
         for node in 0..<3 { cluster.kill(node) }
+        cluster.isFounding = true
         for node in 0..<3 {
             cluster.nodes[node].files = SortedMap()
             try cluster.start(node)

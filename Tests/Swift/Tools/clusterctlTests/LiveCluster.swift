@@ -51,6 +51,7 @@ final class LiveCluster {
                         ["--config", folder.path(of: "cluster.json5"), "--node", "\(number)"],
                         standardError: folder.path(of: "n\(number).log"))))
         }
+        try #require(run("cluster", "init", "--wait", "60").status == .good)
     }
 
     deinit {

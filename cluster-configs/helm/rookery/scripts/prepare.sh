@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # common.sh sets file, peers, zones and gone.
+# shellcheck shell=bash disable=SC2154 # common.sh sets file, peers and gone.
 # The init container: chooses the node's id, keeps it on the volume, and writes the node's file.
 # It runs once for each pod, so a removed node does not join again when its container restarts.
 
@@ -78,17 +78,7 @@ sync "$data/id.new"
 mv "$data/id.new" "$data/id"
 sync "$data"
 
-# With the initial file, the initial nodes would start a second cluster if all their volumes were
-# empty. A node beyond them proves that the cluster exists, so they then get seeds, and only join.
-must_join=0
-for known in "${!peers[@]}"; do
-    ((known <= INITIAL_NODES)) || must_join=1
-done
-# A node that has never told its zone is late for the first start. Its groups may wait for it.
-if ((INITIAL_NODES > 1)) && [[ -z "${zones[id]:-}" || "${zones[id]}" == pod:* ]]; then
-    must_join=0
-fi
-if ((ordinal < INITIAL_NODES && id == ordinal + 1 && !must_join)); then
+if ((ordinal < INITIAL_NODES && id == ordinal + 1)); then
     write_initial_file "$ordinal" "$zone"
 else
     entry="$(node_entry "$id" "$ordinal" "$zone")"

@@ -109,6 +109,9 @@ struct Cluster {
     var lastConnection: UInt64 = 1
     var hook = TestHook()
     var bucket = MemoryBucket()
+    /// Whether each process that starts gets the order to found a cluster. That ends when the
+    /// coordination group has a leader.
+    var isFounding = true
 
     static let wallStart: Int64 = 1_700_000_000_000
 
@@ -167,8 +170,10 @@ struct Cluster {
     mutating func start(_ node: Int) throws(NodeStartFailure) {
         nodes[node].incarnations += 1
         var directives: [NodeDirective] = []
+        var plan: NodePlan = nodes[node].plan
+        plan.hasFoundingOrder = isFounding
         nodes[node].instance = try NodeInstance.start(
-            nodes[node].plan, files: StoredFiles(nodes[node].files),
+            plan, files: StoredFiles(nodes[node].files),
             incarnation: Incarnation(nodes[node].incarnations),
             seed: UInt64(node) + nodes[node].incarnations,
             at: moment(node), into: &directives)
@@ -244,6 +249,7 @@ struct Cluster {
             nodes[node].instance?.timeDidAdvance(to: moment, into: &directives)
         }
         nodes[node].instance?.endTurn(at: moment, into: &directives)
+        if isFounding, leader(of: GroupNumbers.coordination) != nil { isFounding = false }
         perform(directives, of: node)
     }
 

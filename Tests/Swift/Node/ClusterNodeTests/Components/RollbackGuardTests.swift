@@ -240,35 +240,6 @@ struct RollbackGuardTests {
         #expect(directives.first == .keepLog(except: groups))
     }
 
-    @Test(
-        "waits for a call before a bootstrap, unless it learns of a nonce",
-        arguments: [true, false])
-    func bootstrap(learns: Bool) {
-        var node = Guarded(frame: nil, peers: []) { $0.wouldFound = true }
-        #expect(node.instance.phase == .asking(until: Guarded.start + RollbackGuard.answerTimeout))
-        if learns {
-            node.instance.follow(id, at: Guarded.start)
-        } else {
-            node.instance.awaitRoster()
-        }
-        #expect((node.instance.phase == .numbering) == learns)
-        node.instance.timeDidAdvance(to: Guarded.start + .seconds(5))
-        #expect((node.instance.phase == .numbering) == learns)
-    }
-
-    @Test("restarts a node that has founded a second cluster once that is saved")
-    func secondCluster() {
-        var node = Guarded(frame: 5, peers: [])
-        _ = node.instance.takeDirectives()
-        node.instance.standAside(nonce: 7, caller: NodeID(4))
-        var marks = LogMarks(log: 1, isLeft: true)
-        marks.verdict = RollbackVerdict(
-            number: 7, witness: NodeID(4), remembered: LogMark(log: 1, frame: 5))
-        #expect(node.instance.takeDirectives() == [.save(marks)])
-        node.instance.didSave()
-        #expect(node.instance.takeDirectives() == [.restart])
-    }
-
     @Test("does not hold the report of a second process against the first one")
     func secondProcess() {
         var node = Guarded(frame: 100)

@@ -13,10 +13,7 @@ private let otherID = ClusterID(origin: 0, nonce: 8)
 private struct Caller {
     var keeper: RosterKeeper
     var now = Instant(nanoseconds: 0)
-    /// How long ago its cluster and that of node 2 were founded.
-    var ageSeconds: (own: Int64, other: Int64?) = (0, nil)
     var standing = RosterKeeper.Standing(isRegistered: false)
-    var initialVoters: AdmissionFacts.InitialVoters = .includeThisNode
     /// All but the calls and the observations.
     var directives: [RosterKeeper.Directive] = []
 
@@ -68,12 +65,6 @@ private struct Caller {
         var facts = AdmissionFacts(
             known: Roster(), format: .first, files: FileHashes(hooks: 1, appKeys: 2, tokens: 3))
         facts.hasTree = hasTree
-        facts.initialVoters = initialVoters
-        facts.time = WallTime(milliseconds: 9_000_000)
-        if hasTree { facts.founded = WallTime(milliseconds: (9_000 - ageSeconds.own) * 1_000) }
-        registration.clusterFounded = ageSeconds.other.map {
-            WallTime(milliseconds: (9_000 - $0) * 1_000)
-        }
         let caller = PeerCaller(NodeID(2), of: id, calling: addressee.map { NodeID($0) })
         _ = keeper.decide(on: registration, of: caller, facts, at: now)
         takeDirectives()
@@ -234,76 +225,19 @@ struct RosterKeeperTests {
         #expect(called == (joins ? [.seed("b:1", 0)] : []))
     }
 
-    @Test(
-        "another empty node takes a caller's id only after 5 s without a link to an initial voter")
-    func claimedBesideInitialVoters() {
-        var node = Caller()
-        let claims: [(AdmissionFacts.InitialVoters, Int)] = [
-            (.unlinked, 4), (.linked, 60), (.unlinked, 4),
-        ]
-        for (voters, seconds) in claims {
-            (node.initialVoters, node.now) = (voters, node.now + .seconds(seconds))
-            node.isCalled(as: 1, by: oneID)
-            #expect(node.directives == [])
-        }
-        node.now = node.now + .seconds(1)
-        node.isCalled(as: 1, by: oneID)
-        #expect(node.directives == [.awaitRoster, .adopt(oneID)])
-    }
-
     @Test("an empty node that may be an initial voter of a new cluster takes no caller's id")
     func claimedDuringBootstrap() {
         var node = Caller()
-        node.keeper.heardCoordinationGroup()
+        node.keeper.foundingBegan()
         node.isCalled(as: 1, by: oneID)
         #expect(node.directives == [])
     }
 
-    @Test(
-        "a cluster gives way to an older one for ten minutes, and later reports it",
-        arguments: [
-            (599, 5_000, true, .ofOlderCluster), (600, 5_000, false, .ofOlderCluster),
-            (5, nil, true, .ofUnknownAge), (-600, nil, false, .ofUnknownAge), (5, 4, false, nil),
-        ] as [(Int64, Int64?, Bool, OtherClusters.Claim?)])
-    func claimedLate(own: Int64, other: Int64?, givesWay: Bool, claim: OtherClusters.Claim?) {
-        var node = Caller(id: otherID)
-        node.ageSeconds = (own, other)
-        node.isCalled(as: 1, by: oneID, hasTree: true)
-        node.isCalled(as: nil, by: oneID, hasTree: true)
-        #expect(node.directives == (givesWay ? [.standAside(nonce: 8, caller: NodeID(2))] : []))
-        #expect(node.keeper.otherClusters.recent(at: node.now).map(\.claim) == [claim])
-    }
-
-    @Test("a new cluster also gives way if several nodes have founded it")
-    func claimedWithSeveralFounders() {
-        var node = Caller(id: otherID)
-        var plan = Cluster.plans(3, shards: 1)[0]
-        plan.nodes.removeAll { $0.id == NodeID(2) }
-        node.keeper = RosterKeeper(
-            plan, incarnation: Incarnation(1), saved: Roster(), clusterID: otherID, at: node.now)
-        node.isCalled(as: 1, by: oneID, hasTree: true)
-        #expect(node.directives.contains(.standAside(nonce: 8, caller: NodeID(2))))
-    }
-
-    @Test("a new cluster stays if it is restored or kept, or has a node with the caller's number")
+    @Test("a node of another cluster only reports the call")
     func claimedInVain() {
-        var kept = Caller(id: otherID)
-        kept.keeper.keptNonce = otherID.nonce
-        let restored = Caller(id: ClusterID(origin: 5, nonce: 8))
-        for var node in [kept, restored, Caller(id: otherID, isMember: true)] {
-            node.isCalled(as: 1, by: oneID, hasTree: true)
-            #expect(node.directives == [])
-        }
-    }
-
-    /// A wiped node may found a second cluster, and the seeds of a new node may lead there. That
-    /// peer is no reason to keep the second cluster when a member of the first one calls.
-    @Test("a node gives up the cluster that it has just founded, also if a new node has joined it")
-    func claimedAfterJoin() {
-        var node = Caller()
-        node.keeper.clusterID = otherID
-        node.keeper.learn(node.roster([1, 4]), isCurrent: true)
+        var node = Caller(id: otherID)
         node.isCalled(as: 1, by: oneID, hasTree: true)
-        #expect(node.directives == [.follow, .standAside(nonce: 8, caller: NodeID(2))])
+        #expect(node.directives == [])
+        #expect(node.keeper.otherClusters.recent(at: node.now).count == 1)
     }
 }

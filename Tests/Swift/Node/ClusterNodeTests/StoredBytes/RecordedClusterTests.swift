@@ -100,7 +100,7 @@ struct RecordedClusterTests {
     func twoEmptyDisks(recording: RecordedCluster, survivor: Int) throws {
         var cluster: Cluster = try recoverCoordination(of: recording, from: survivor)
         let lost: [Int] = [0, 1, 2].filter { $0 != survivor }
-        // An empty n1 whose file names only itself founds a new cluster, unless a member calls it.
+        // An empty n1 whose file names only itself waits until a member calls it.
         // Members do that only in a cluster with an id, which format 3 lacks.
         if recording.isJoined, lost.contains(0) {
             try beginUpgrade(&cluster, without: lost, at: survivor)
