@@ -420,7 +420,7 @@ extension PlantedFault {
             (.plan("addresses"), "NodesJoinOrEnd", "a node that is cut off calls its seeds")
         case .claimDuringBootstrap:
             (
-                .plan("four_empty_founders"), "OlderClusterWins",
+                .plan("four_empty_founders"), "LivesStayApart",
                 "a new cluster never gets the id of the older one"
             )
         case .listTimeoutFixed:

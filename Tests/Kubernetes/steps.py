@@ -170,7 +170,7 @@ class Steps:
         objects += release.render("no", {"restore": BACKUPS})
         assert all(each["metadata"]["name"].split("-")[0] in ("no", "data") for each in objects)
         owners = [each for each in objects if each["kind"] in ("StatefulSet", "CronJob", "Job")]
-        assert len(owners) == 11
+        assert len(owners) == 12
         for owner in owners:
             pod = owner["spec"].get("jobTemplate", owner)["spec"]["template"]
             assert pod["metadata"].get("annotations") == annotations, owner["metadata"]["name"]
@@ -575,8 +575,6 @@ class Steps:
 
         for ordinal in range(3):
             assert wait_for("a cluster id", functools.partial(new_id, ordinal)) == cluster_id
-            file = release.pod(ordinal).volumes["configuration"] / "cluster.json5"
-            assert "seeds:" in file.read_text()
         survivor = release.pod(3)
         survivor.send(signal.SIGTERM)
         log = survivor.log("node")

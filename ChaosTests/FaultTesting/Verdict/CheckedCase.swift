@@ -63,7 +63,7 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case connectedUsersBytes
     case removalsWatched, lastCopiesReturned
     case oneAddressChanged, allAddressesChanged, joinsAtOnce, removedIDsEmpty
-    case foundersReturned, foundersStoodAside, newClustersKept, bootstrapsInterrupted
+    case foundersReturned, foundersWaited, ordersRepeated, bootstrapsInterrupted
     case forgottenNodes, restoredCopies, strangersEnded, upgradesWithoutNode
     /// All voters were wiped, and had empty replicas afterwards or none.
     case groupsWiped, groupsWithoutReplica

@@ -26,7 +26,7 @@ extension Tally {
         "NoDuplicate", "NodeRests", "NodeStarts", "NodesEndForAReason", "NodesJoinOrEnd",
         "NoMessageIsReplaced", "NothingBeginsAnew", "NothingIsDestroyedEarly",
         "NothingIsHiddenEarly", "NothingIsRefusedWrongly", "NotificationsAreRight",
-        "OldFilesLeaveDisks", "OlderClusterWins", "OneCommitPerEpoch", "OneHistory",
+        "OldFilesLeaveDisks", "OneCommitPerEpoch", "OneHistory",
         "OneOwnerPerArc", "OneProcessTakesPart", "OnlyDoomedIsDeleted", "OnlyOwnerChangesPrefix",
         "OperationsAreLinearizable", "OperatorIsTold", "OrderIsReal", "OwnTermIsCounted",
         "PagesMatchLog", "ParentAnswersFirst", "ParentsStay", "PartsCoverSnapshot", "PhonesRing",

@@ -157,7 +157,7 @@ extension NodeInstance {
         switch section.kind {
         case .consensus:
             if isFenced, group == GroupNumbers.coordination {
-                roster.call { $0.heardCoordinationGroup() }
+                roster.call { $0.foundingBegan() }
             }
             try handleConsensus(section, from: node, at: moment)
         case .request where group == Gathering.group:
@@ -231,7 +231,7 @@ extension NodeInstance {
         rollback.follow(id, at: moment.monotonic)
         guard id.nonce != nil else { return }
         observations.append(.identified(id))
-        // The cluster exists, so the voters of the configuration file must not found it again.
+        // The cluster exists, so an order to found one is void.
         replicas.handle(
             .bootstrapAllowed(by: []), in: GroupNumbers.coordination, at: moment.monotonic)
     }
@@ -254,9 +254,7 @@ extension NodeInstance {
         for directive in roster.call({ $0.takeDirectives() }) {
             switch directive {
             case .call(let target):
-                var registration = roster.read { $0.registration }
-                registration.clusterFounded = tables.began
-                let question = registration.encoded()
+                let question = roster.read { $0.registration }.encoded()
                 directives.append(peers.call(target, asking: question, at: moment.monotonic))
             // The node list has changed.
             case .follow:
@@ -269,10 +267,6 @@ extension NodeInstance {
                 gateway.call { gateway, _ in gateway.urls = urls }
             case .adopt(let id): peers.adopt(id, at: moment)
             case .awaitRoster: rollback.awaitRoster()
-            // This node has founded a new cluster, although `caller` knows it as a node of an older
-            // one. It must stop taking part in the new one.
-            case .standAside(let nonce, let caller):
-                rollback.standAside(nonce: nonce, caller: caller)
             case .refuse(let refusal): directives.append(.refuse(refusal))
             case .observe(let observation): observations.append(.roster(observation))
             }

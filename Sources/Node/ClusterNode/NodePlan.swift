@@ -19,6 +19,9 @@ public struct NodePlan: Sendable {
     /// Whether the disk has a cluster id with its nonce. The cluster then exists, so this node must
     /// not found one.
     var isFounded = false
+    /// Whether the order of `clusterctl cluster init` comes with the start. Only programs that run
+    /// nodes in memory set this, never `chatnode`.
+    public var hasFoundingOrder = false
     public var groups: [GroupPlan]
     public var ring: Ring
     public var partitions: PartitionMap

@@ -32,6 +32,7 @@ enum HelpTopics {
                 ("config check", ["cluster.json5"]),
                 ("config show", ["--config cluster.json5", "nodes --config cluster.json5"]),
                 ("secrets create", ["--config cluster.json5"]),
+                ("cluster init", ["--config cluster.json5"]),
                 ("push test", ["anna"]),
                 ("mail test", ["you@example.org"]),
                 ("completions", ["bash > clusterctl.bash"]),

@@ -17,6 +17,7 @@ extension SimulatedCluster {
     /// Checks the replicas that a node's turn has changed.
     mutating func observe(_ node: Int) {
         guard nodes[node].isUp else { return }
+        if isFounding, nodes[node].leadsCoordination { isFounding = false }
         followGrowth(on: node)
         guard !isRestored else { return }
         BadDayChecks.checkInstalledSnapshots(on: node, &self)

@@ -95,6 +95,9 @@ public struct SimulatedCluster: Sendable {
     var accountCommits: [(at: WorldTime, indexes: SortedMap<ReplicaGroupID, LogIndex>)] = []
     /// Whether the cluster may have gone back in time, which ends the checks of Raft.
     var isRestored = false
+    /// Whether the operator is founding a cluster. Until the coordination group has a leader, each
+    /// new process gets the order, as if `cluster init` were repeated after each interruption.
+    var isFounding = true
 
     /// A node that takes more idle turns than this in a tenth of a second is in a busy loop.
     private static let idleTurnsMaximum = 2_000

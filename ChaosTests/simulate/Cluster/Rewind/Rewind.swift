@@ -152,6 +152,7 @@ struct Rewind: Caller {
         let (backup, lost) = (try backUp(), try remember())
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices { cluster.nodes[node].disk = VirtualDisk() }
+        cluster.isFounding = true
         try startAll()
         try checkNewCluster(after: lost)
         try checkBackups(continuing: nil, not: backup)

@@ -58,7 +58,7 @@ public struct Diagnosis {
         case .backupOld, .upgradeUnfinished: Array(distinct(code).prefix(1))
         case .versionsMixed: distinct(code) + mixedCommits
         case .hookParked, .filesDiffer: distinct(code)
-        case .otherCluster: otherClusters
+        case .otherCluster: distinct(.otherCluster)
         case .changeStuck: stuckChanges
         case .groupLarge: seen(code).map(large)
         case .nodeDraining:
@@ -128,23 +128,6 @@ public struct Diagnosis {
             "the leaders of groups get more requests than they can process, and"
             + " \(Self.names(waiting)) \(waiting.count == 1 ? "sheds" : "shed") load"
         return behind + [problem(code, what)]
-    }
-
-    /// Nodes of another cluster with the same name. That is critical if the other cluster is older
-    /// and says that nodes of this cluster belong to it. Those nodes have then lost their data, and
-    /// have formed this cluster anew.
-    private var otherClusters: [Problem] {
-        let claims = seen(.otherCluster).filter(\.isCritical).map(\.detail)
-        return distinct(.otherCluster).map { problem in
-            guard claims.contains(problem.what) else { return problem }
-            var found = problem
-            found.severity = ProblemCode.Severity.critical.rawValue
-            found.means = "Users may be writing to a new cluster that lacks their earlier data."
-            found.todo =
-                "Keep the data of that node. Decide which cluster goes on: see \"Empty nodes have"
-                + " started a new cluster\" in emergencies.md."
-            return found
-        }
     }
 
     private var fullDisks: [Problem] {

@@ -94,7 +94,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeSilent: "A node has not answered for 5 s."
         case .groupLost: "All voters of a group answer, and no node that answers has its data."
         case .otherCluster:
-            "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s. It is critical if the other cluster is older and once had nodes that are now in this cluster, unless this cluster was restored from a backup."
+            "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s."
         case .badlyPlaced:
             "A group depends on one node, host or zone, although another choice of voters would avoid that."
         case .singlePoint:

@@ -29,8 +29,7 @@ public struct Redundancy {
             // nearly full, an older cluster counts this cluster's nodes as its own, or the S3
             // bucket has lost attachments or is going to.
             + diagnosis.filter {
-                $0.isEndedCertificate || $0.isNearlyFullDisk || $0.isClaimOfOlderCluster
-                    || $0.isLossInBucket
+                $0.isEndedCertificate || $0.isNearlyFullDisk || $0.isLossInBucket
             }.map(\.what)
     }
 

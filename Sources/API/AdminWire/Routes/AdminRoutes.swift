@@ -30,6 +30,9 @@ public enum AdminRoutes {
 
     public static let status = Read<StatusReport>(.get, "/admin/v1/status")
     public static let nodes = Read<[NodeStatus]>(.get, "/admin/v1/nodes")
+    /// Orders an empty node to found a cluster with the other nodes of its configuration file. Any
+    /// other node refuses with 409.
+    public static let foundCluster = AdminRoute<NoInput, NodeStatus>(.post, "/admin/v1/init")
     /// The replicas on this node.
     public static let groups = AdminRoute<GroupsQuery, [GroupStatus]>(.get, "/admin/v1/groups")
     /// Transfers the leadership or changes the configuration. Only the group's leader can do this.

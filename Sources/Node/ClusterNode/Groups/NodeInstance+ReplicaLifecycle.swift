@@ -36,8 +36,10 @@ extension NodeInstance {
             }
             storage.restored(
                 group.id, snapshot: found.snapshot?.file, bytes: images[group.id]?.body.count ?? 0)
+            // The replica gets no permission to create the coordination group: see `foundCluster`.
             let blueprint = ReplicaBlueprint(
-                group, found, images[group.id], initialVoters: voters, seed: seed)
+                group, found, images[group.id],
+                initialVoters: group.kind == .coordination ? [] : voters, seed: seed)
             do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {
                 throw NodeStartFailure(error, restoring: found, of: group.id)
             }

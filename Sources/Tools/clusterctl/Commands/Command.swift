@@ -43,7 +43,8 @@ enum CommandTable {
         ErasuresApplyCommand.self, ImportCommand.self,
         ConfigCheckCommand.self, ConfigShowCommand.self, SecretsCreateCommand.self,
         SecretsRotateCommand.self,
-        ClusterCreateCommand.self, PlanCommand.self, CompletionsCommand.self, VersionCommand.self,
+        ClusterCreateCommand.self, ClusterInitCommand.self,
+        PlanCommand.self, CompletionsCommand.self, VersionCommand.self,
     ]
 
     static var descriptions: [CommandDescription] { commands.map { $0.description } }

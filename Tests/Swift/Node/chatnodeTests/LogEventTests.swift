@@ -139,7 +139,7 @@ struct LogEventTests {
                 peer, remembered: LogMark(log: 1, frame: 9), standsAside: true),
             .tornTailCut(file, offset: 12), .unreadable(file, ReadFailure(offset: 4_096, code: 5)),
             .roster(.seedSilent("a:1")), .roster(.waiting(seed: "a:1")), .roster(.joined),
-            .roster(.called(by: peer)), .roster(.calledTooLate(by: peer, nonce: 7)),
+            .roster(.called(by: peer)), .roster(.empty(advice: "waits")),
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
         ]
@@ -461,9 +461,9 @@ struct LogEventTests {
         replication.removed_replica info group replica
         replication.saved_snapshot info group index bytes
         replication.stopped_at_unknown_rules error group index reason
+        roster.awaited_cluster info
         roster.awaited_record info
         roster.failed_decoding warn reason
-        roster.founded_second_cluster error peer
         roster.joined info
         roster.met_other_cluster warn
         roster.missed_seed warn

@@ -15,7 +15,8 @@ struct HelpTests {
         "key", "key create", "key list", "key revoke", "reports", "reports close", "audit",
         "erasures", "erasures export", "erasures apply", "chat delete",
 
-        "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
+        "ring", "ring owner", "placement", "cluster create", "cluster init",
+        "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
         "node list", "node remove", "user list", "user devices", "import", "settings", "upgrade",
         "set", "bundle", "bucket", "bucket on", "bucket off", "bucket check",
