@@ -52,7 +52,8 @@ extension MembershipMachine {
             return .counts(
                 users: UInt64(users.count), chats: UInt64(chats.count),
                 outbox: UInt64(outboxCount))
-        case .chatList(let user, let since): return chatList(of: user, since: since)
+        case .chatList(let user, let since, let seen):
+            return chatList(of: user, since: since, seen: seen)
         case .revocations(let index): return revocations(after: index)
         case .awaitRevocations: return .revokedAt(revocations.lastIndex)
         case .devices(let user):
@@ -118,10 +119,12 @@ extension MembershipMachine {
         }
     }
 
-    private func chatList(of user: UserID, since: LogIndex) -> MembershipAnswer {
+    private func chatList(
+        of user: UserID, since: LogIndex, seen: TimelinePosition?
+    ) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
         var list = users[index].chatList(with: updates(of: index, since: since), at: applied.time)
-        list.timeline = restores.timeline?.cursorID ?? .unnamed
+        list.timeline = timelines.cursorID(after: seen, at: applied.index)
         list.lastRecovery = restores.lastRecovery
         list.blocked = users[index].friends.blocked
         return .chatList(list)

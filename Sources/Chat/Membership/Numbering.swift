@@ -1,8 +1,8 @@
 internal import Base
 
 /// Maps the index of a user or chat in the state's array, its "place", to its id and back. Ids
-/// count from 1, and jump ahead after each restore or recovery, so that the id of a lost user or
-/// chat is never assigned again.
+/// count from 1, and jump ahead after each election, restore or recovery, so that the id of a lost
+/// user or chat is never assigned again.
 ///
 /// If there are several membership groups, each assigns only ids that hash to its own partitions.
 /// So no two groups assign the same id.
@@ -54,7 +54,9 @@ struct Numbering: Sendable {
 
     func id(at place: Int) -> UInt64 {
         if let table { return place < table.ids.count ? table.ids[place] : table.next }
-        guard let jump = jumps.last(where: { $0.place <= place }) else { return UInt64(place) + 1 }
+        let next: Int = jumps.indices.lowerBound { jumps[$0].place <= place }
+        guard next > 0 else { return UInt64(place) + 1 }
+        let jump: Jump = jumps[next - 1]
         return jump.id + UInt64(place - jump.place)
     }
 
@@ -64,15 +66,19 @@ struct Numbering: Sendable {
             let place = (0..<ids.count).lowerBound { ids[$0] < id }
             return place < min(count, ids.count) && ids[place] == id ? place : nil
         }
-        var end = count
-        for jump in jumps.reversed() {
-            if id >= jump.id {
-                let offset = id - jump.id
-                return offset < UInt64(max(0, end - jump.place)) ? jump.place + Int(offset) : nil
-            }
-            end = min(end, jump.place)
-        }
-        return id > 0 && id <= UInt64(end) ? Int(id) - 1 : nil
+        let next: Int = jumps.indices.lowerBound { jumps[$0].id <= id }
+        let end: Int = next < jumps.count ? min(count, jumps[next].place) : count
+        guard next > 0 else { return id > 0 && id <= UInt64(end) ? Int(id) - 1 : nil }
+        let jump: Jump = jumps[next - 1]
+        let offset: UInt64 = id - jump.id
+        return offset < UInt64(max(0, end - jump.place)) ? jump.place + Int(offset) : nil
+    }
+
+    /// Raises the id that the next element, at `place`, gets.
+    mutating func raise(by step: CounterJump, at place: Int) {
+        let next: UInt64 = id(at: place)
+        let raised: UInt64 = step.raising(next)
+        if raised > next { jump(to: raised, at: place) }
     }
 
     /// Makes `id` the next id.

@@ -19,8 +19,9 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Asks for the numbers of users, of chats and of changes in the outbox.
     case counts
     /// Asks in which partitions the chats of `user` are, and what has changed for the user after
-    /// `since`.
-    case chatList(user: UserID, since: LogIndex)
+    /// `since`. The group checks `seen`, a cursor's position, which needs
+    /// `Feature.electionTimelines`.
+    case chatList(user: UserID, since: LogIndex, seen: TimelinePosition? = nil)
     /// The revocations of tokens that this group has committed after the log index.
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
@@ -70,7 +71,9 @@ extension MembershipQuery: ByteCodable {
         case .invites(let query): writer.write(tag: 64, query)
         case .outbox(let chat, let limit): writer.write(tag: 4, chat, limit)
         case .counts: writer.write(tag: 5)
-        case .chatList(let user, let since): writer.write(tag: 6, user, since)
+        case .chatList(let user, let since, let seen):
+            guard let seen else { return writer.write(tag: 6, user, since) }
+            writer.write(tag: 233, user, since, seen)
         case .revocations(let index): writer.write(tag: 7, index)
         case .awaitRevocations(let scope): writer.write(tag: 250, scope)
         case .devices(let user): writer.write(tag: 8, user)
@@ -104,7 +107,11 @@ extension MembershipQuery: ByteCodable {
         case 64: self = .invites(try reader.read())
         case 4: self = try reader.readCase(Self.outbox)
         case 5: self = .counts
-        case 6: self = try reader.readCase(Self.chatList)
+        case 6: self = .chatList(user: try reader.read(), since: try reader.read())
+        case 233:
+            self = .chatList(
+                user: try reader.read(), since: try reader.read(),
+                seen: try TimelinePosition(from: &reader))
         case 7: self = .revocations(after: try reader.read())
         case 250: self = .awaitRevocations(try reader.read())
         case 8: self = .devices(of: try reader.read())

@@ -47,8 +47,11 @@ public enum MessageQuery: Hashable, Sendable {
     case survey(ChatSurvey)
 
     /// Like `list`, but with all details of each row. Messages that the user has cleared from their
-    /// own view of a chat, or whose senders they have blocked, do not count as unread.
-    case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
+    /// own view of a chat, or whose senders they have blocked, do not count as unread. The group
+    /// checks `seen`, a cursor's position, which needs `Feature.electionTimelines`.
+    case shownList(
+        ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16,
+        seen: TimelinePosition? = nil)
     /// Like `row`, with the differences of `shownList`.
     case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber, blocked: [UserID] = [])
     /// Like `totals`, but what the user has cleared does not count as unread.
@@ -160,8 +163,9 @@ extension MessageQuery: ByteCodable {
         case .unread(let spans, let name?): writer.write(tag: 237, spans, name)
         case .attachment(let query): writer.write(tag: 16, query)
         case .survey(let survey): writer.write(tag: 96, survey)
-        case .shownList(let chats, let since, let before, let limit):
-            writer.write(tag: 97, chats, since, before, limit)
+        case .shownList(let chats, let since, let before, let limit, let seen):
+            writer.write(tag: seen == nil ? 97 : 233, chats, since, before, limit)
+            if let seen { writer.write(seen) }
         case .shownRow(let chat, let user, let cleared, let blocked):
             guard !blocked.isEmpty else { return writer.write(tag: 98, chat, user, cleared) }
             writer.write(tag: 128, chat, user, cleared, blocked)
@@ -204,7 +208,14 @@ extension MessageQuery: ByteCodable {
         case 16: self = .attachment(try reader.read())
         case 140: self = .reported(try reader.read())
         case 96: self = .survey(try reader.read())
-        case 97: self = try reader.readCase(Self.shownList)
+        case 97:
+            self = .shownList(
+                try reader.read(), since: try reader.read(), before: try reader.readOptional(),
+                limit: try reader.read())
+        case 233:
+            self = .shownList(
+                try reader.read(), since: try reader.read(), before: try reader.readOptional(),
+                limit: try reader.read(), seen: try TimelinePosition(from: &reader))
         case 98:
             self = .shownRow(
                 chat: try reader.read(), user: try reader.read(), cleared: try reader.read())

@@ -24,12 +24,15 @@ extension MessageMachine {
         if case .success(.search) = decoded { return serve(search: decoded) }
         if case .success(.byKey(.search)) = decoded { return serve(search: decoded) }
         if case .success(.shownTotals(let users)) = decoded { return serve(totalsOf: users) }
-        guard case .success(.shownList(let shown, let since, let before, let limit)) = decoded
+        guard
+            case .success(.shownList(let shown, let since, let before, let limit, let seen)) =
+                decoded
         else {
             return respond(to: decoded)
         }
         refreshList(of: shown)
-        let reading = list(of: shown, since: since, before: before, limit: limit).withWholeRows
+        let reading = list(of: shown, since: since, before: before, limit: limit, seen: seen)
+            .withWholeRows
         guard let answer = reading.answerFromMemory else { return .reading(reading) }
         keepRows(in: answer, of: reading)
         return .now(answer.encoded())
@@ -124,9 +127,10 @@ extension MessageMachine {
         case .list(let user, let since, let before, let limit, let uncounted):
             let chats = ShownChats(CountedChats(user: user, except: uncounted))
             return .reading(list(of: chats, since: since, before: before, limit: limit))
-        case .shownList(let chats, let since, let before, let limit):
+        case .shownList(let chats, let since, let before, let limit, let seen):
             return .reading(
-                list(of: chats, since: since, before: before, limit: limit).withWholeRows)
+                list(of: chats, since: since, before: before, limit: limit, seen: seen)
+                    .withWholeRows)
         case .totals(let users): return .reading(totals(of: users.map { ShownChats($0) }))
         case .shownTotals(let users): return .reading(totals(of: users))
         case .updates(let user, let since, let after):

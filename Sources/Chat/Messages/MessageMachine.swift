@@ -56,8 +56,11 @@ public struct MessageMachine: ReplicatedMachine {
     private var ownPartitions = 0..<Limits.partitionsCount
     /// Whether the group's log has rules that name its partitions. A log of format 1 has none.
     private(set) var hasLoggedRules = false
-    /// The group's present timeline; nil under the rules of cluster formats that have no timelines.
-    private(set) var timeline: Timeline?
+    /// The timelines of the rules in force.
+    private(set) var timelines = Timelines()
+    /// The group's last creation, upgrade, restore or recovery; nil under the rules of cluster
+    /// formats that have no timelines.
+    var timeline: Timeline? { timelines.current }
     /// For a successor in a split, the groups from which it comes.
     private var descent: Descent?
     var chats = ChatTable()
@@ -149,7 +152,7 @@ public struct MessageMachine: ReplicatedMachine {
     public static var followsTimelines: Bool { true }
 
     public mutating func follow(_ rules: MachineRules) {
-        timeline = rules.timelines.current
+        timelines = rules.timelines
         // A leader needs the format for its lookups even before it has applied a command.
         follow(rules.format)
         chats.retentionSeconds = rules.limits.retentionSeconds

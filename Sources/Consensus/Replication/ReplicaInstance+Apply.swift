@@ -60,6 +60,9 @@ extension ReplicaInstance {
             if entry.kind == .rules {
                 guard adoptRules(of: entry, into: &directives) else { return }
                 (position, afterEnd) = (presentPosition(), resultOfEnd())
+            } else if entry.kind == .noop {
+                recordElection(at: index)
+                position = presentPosition()
             }
             let lastFlush = machine.lastFlush.number
             let effectsCount = effects.count
@@ -116,6 +119,11 @@ extension ReplicaInstance {
         // Record that, because the file may change before a restart replays these commands.
         if case nil = loggedRules { hasFollowedFile = true }
         (position.index, position.time) = (index, logTime)
+        if position.rules.timelines.awaitsCommand {
+            recordFirstCommand(at: position)
+            position = presentPosition()
+            position.index = index
+        }
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
             hasRepeatedCommand = true
             _ = machine.apply(command, at: position, into: &effects)

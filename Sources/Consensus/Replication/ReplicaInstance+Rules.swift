@@ -130,7 +130,8 @@ extension ReplicaInstance {
             // A restart would replay the earlier entries with the limits of the configuration file,
             // which may have changed by then. A snapshot avoids that replay.
             if loggedRules == nil, hasFollowedFile { snapshots.isWanted = true }
-            (loggedRules, hasWantedRules) = (next.rules, false)
+            let adopted: MachineRules = continuingTimelines(in: next.rules, at: entry.index)
+            (loggedRules, hasWantedRules) = (adopted, false)
             machine.follow(rules)
             return true
         } catch {

@@ -10,6 +10,7 @@ public struct RulesEntry: Hashable, Sendable {
 
     public init(_ rules: MachineRules, time: WallTime? = nil) {
         self.rules = rules
+        self.rules.timelines = rules.timelines.withoutOrdinary
         self.time = time
     }
 }

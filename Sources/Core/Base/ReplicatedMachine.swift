@@ -27,6 +27,10 @@ public protocol ReplicatedMachine: Sendable {
     /// command or a query in that timeline.
     static var followsTimelines: Bool { get }
 
+    /// The command at `position`, which is applied next, is the first after an election. Entries
+    /// may have been lost unnoticed, so the machine skips the numbers that they may have given out.
+    mutating func skipNumbers(before position: AppliedPosition)
+
     /// Sets the time that queries take as the present, for example to hide expired messages. It is
     /// the time that the leader would give to a command now, and is not part of the state.
     mutating func setQueryTime(_ time: WallTime)
@@ -116,6 +120,7 @@ extension ReplicatedMachine {
     public mutating func follow(_ rules: MachineRules) {}
 
     public static var followsTimelines: Bool { false }
+    public mutating func skipNumbers(before position: AppliedPosition) {}
     public mutating func setQueryTime(_ time: WallTime) {}
 
     public func respond(to query: Bytes) -> MachineResponse { .now(answer(query)) }

@@ -67,7 +67,7 @@ extension NodeInstance {
             guard case .gateway(let number) = purpose else { unreachable("a list for \(purpose)") }
             chatRequests.askList(
                 wanted, among: tables.accounts, for: number,
-                at: clientTime(at: moment))
+                at: clientTime(at: moment), in: tables.format)
         case .coldBytes(let range): readCold(range, for: purpose, at: moment)
         case .treeIndex: route(Bytes(), to: GroupNumbers.coordination, as: .query)
         }

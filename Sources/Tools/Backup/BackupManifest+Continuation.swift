@@ -27,7 +27,7 @@ extension BackupManifest {
     /// Returns this backup's entry for `group` or for an ancestor, if the history of `group`
     /// includes the state that this backup has saved; nil if it has another history.
     ///
-    /// Timelines show most losses. But a cluster that was rolled back to copies of its data
+    /// Without `Feature.electionTimelines`, a cluster that was rolled back to copies of its data
     /// directories begins no new timeline. So `stamps` are compared too: each flush gets a random
     /// number, its stamp, so two histories have different stamps from the point where they part.
     func group(continuedBy group: Group, timelines: Timelines, stamps: FlushStamps?) -> Group? {

@@ -78,7 +78,7 @@ public struct CutCheck: Sendable {
         var added = BackupManifest.Group(
             share, at: index, flush: messages?.lastFlush ?? .none, state: state)
         added.parts = messages?.flushedParts ?? []
-        added.timeline = image.rules.timelines.current?.id ?? .unnamed
+        added.timeline = image.rules.timelines.presentID
         added.descent = image.rules.descent
         let timelines = image.rules.timelines
         stamps[id] = messages?.stamps

@@ -128,7 +128,11 @@ public struct RestorePlan: Sendable {
             machine = try saved.tree(in: state ?? Bytes())
             statesHash = XXH64.hash(saved.stateHash, seed: statesHash)
         }
-        let index: LogIndex = Self.firstTreeIndex(after: manifest)
+        // With these rules, the zxids jump at the first election.
+        let index: LogIndex =
+            rules.has(.electionTimelines)
+            ? (manifest.coordination?.index ?? LogIndex.zero).next
+            : Self.firstTreeIndex(after: manifest)
         // Nodes whose trees begin at different indexes must not mix.
         statesHash = XXH64.hash(index.rawValue, seed: statesHash)
         machine.beginCluster(at: index, tables: tables)
@@ -139,8 +143,8 @@ public struct RestorePlan: Sendable {
         return seed(GroupNumbers.coordination, with: image, at: index)
     }
 
-    /// The log index, and so the zxid, at which the restored tree begins. Programs use zxids as
-    /// fencing tokens, so it must be above those that the old cluster gave out after the backup.
+    /// The log index, and so the zxid, at which a tree with older rules begins. Programs use zxids
+    /// as fencing tokens, so it must be above those that the old cluster gave out after the backup.
     ///
     /// It is the backup's time in microseconds since 2020, which grows faster than any log. The
     /// time of the restore would differ between machines. A cluster that was itself restored has

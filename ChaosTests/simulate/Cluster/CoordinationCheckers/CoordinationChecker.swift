@@ -63,15 +63,18 @@ struct CoordinationChecker: Sendable {
             do throws(DecodeFailure) {
                 guard entry.kind == .command else {
                     if entry.kind == .rules {
-                        model.follow(try RulesEntry(decoding: entry.payload).rules, at: entry.index)
+                        let change: RulesEntry = try RulesEntry(decoding: entry.payload)
+                        model.follow(change.rules, at: entry.index, time: change.time)
                     } else {
+                        if entry.kind == .noop { model.recordElection() }
                         model.skip(entry.index)
                     }
                     continue
                 }
                 commandsCount += 1
-                let command = try CoordinationCommand(
-                    decoding: CommandEnvelope.unwrap(entry.payload).command)
+                let envelope = try CommandEnvelope.unwrap(entry.payload)
+                let command = try CoordinationCommand(decoding: envelope.command)
+                model.advanceTime(to: envelope.time, at: entry.index)
                 model.apply(command, at: entry.index)
                 streams.record(command, into: &violations)
                 wrongPasswords.record(command, into: &violations)

@@ -1,5 +1,6 @@
 public import Base
 public import Coordination
+import Settings
 public import ZooKeeperWire
 
 /// A simple model of the coordination tree, independent of the real state machine. It keeps all
@@ -63,6 +64,12 @@ public struct CoordinationModel: Sendable {
     private var expiryTerm = Term.zero
     /// The rules in the log; nil before the first.
     private var rules: MachineRules?
+    /// How far zxids are ahead of log indexes.
+    private var zxidOffset: UInt64 = 0
+    /// Whether the next command is the first after an election.
+    private var isJumpDue: Bool = false
+    private var logTime: WallTime = WallTime(milliseconds: 0)
+    private var lastCommandTime: WallTime = WallTime(milliseconds: 0)
 
     /// Creates the znodes that always exist.
     public init() {
@@ -79,7 +86,7 @@ public struct CoordinationModel: Sendable {
         }
     }
 
-    var zxid: Zxid { Zxid(Int64(bitPattern: through.rawValue)) }
+    var zxid: Zxid { Zxid(Int64(bitPattern: through.rawValue + zxidOffset)) }
 
     /// All paths at which a znode ever existed, ascending.
     var paths: [ZnodePath] { past.keys.sorted() }
@@ -122,10 +129,32 @@ public struct CoordinationModel: Sendable {
     // MARK: The log
 
     /// The rules change at `index`.
-    mutating func follow(_ rules: MachineRules, at index: LogIndex) {
+    ///
+    /// - Parameter time: the time to which the entry sets log time back, if it does.
+    mutating func follow(_ rules: MachineRules, at index: LogIndex, time: WallTime? = nil) {
         skip(index)
+        if let time { logTime = time }
         guard rules.supersede(self.rules) else { return }
+        if rules.has(.electionTimelines), self.rules?.has(.electionTimelines) == false {
+            isJumpDue = true
+        }
         self.rules = rules
+    }
+
+    /// A leader starts its term.
+    mutating func recordElection() {
+        if rules?.has(.electionTimelines) == true { isJumpDue = true }
+    }
+
+    /// The command at `index`, which is applied next, has this time.
+    mutating func advanceTime(to time: WallTime, at index: LogIndex) {
+        logTime = max(logTime, time)
+        if isJumpDue, !isPlanted(.electionSkipsNoNumbers) {
+            let jump: CounterJump = CounterJump(
+                from: lastCommandTime, to: logTime, origin: CounterJump.earliestOrigin, rate: 1_000)
+            zxidOffset = jump.raising(index.rawValue + zxidOffset) - index.rawValue
+        }
+        (isJumpDue, lastCommandTime) = (false, logTime)
     }
 
     /// Skips an entry that is not a command.

@@ -46,6 +46,9 @@ struct AuditLog: Sendable {
         batches = SortedMap()
     }
 
+    /// After an election, when nodes may still retry their last batches.
+    mutating func raise(by jump: CounterJump) { count = jump.raising(count) }
+
     private func latest(ofKind kind: Int) -> ArraySlice<AuditEntry> {
         entries[kind].suffix(AppBounds.auditEntriesMaximum)
     }

@@ -18,7 +18,8 @@ extension MessageMachine {
     /// The user's chats in this group that changed after log index `since`, the newest first,
     /// starting below `before`. A page has at least one chat if there is one to show.
     func list(
-        of chats: ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16
+        of chats: ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16,
+        seen: TimelinePosition? = nil
     ) -> HeadsReading {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
         let user = chats.counted.user
@@ -28,7 +29,7 @@ extension MessageMachine {
         // One extra chat tells whether another page follows.
         let found = list.chats(since: since, before: before, limit: limit + 1)
         var reading = HeadsReading(of: self, list: (found.count, totals(of: list, as: chats)))
-        reading.timeline = timeline?.cursorID ?? .unnamed
+        reading.timeline = timelines.cursorID(after: seen, at: applied.index)
         let rows = kept?.rows ?? HashTable()
         for chat in found.prefix(limit) {
             // A cached row is valid until the user clears more of the chat, or one of its messages
@@ -94,7 +95,7 @@ extension MessageMachine {
 
     mutating func keepRows(in answer: MessageAnswer, of reading: HeadsReading) {
         guard let (shown, expiry) = reading.keeper, reading.hasWholeRows,
-            case .listIn(timeline?.cursorID ?? .unnamed, let index, let rows, _, _) = answer,
+            case .listIn(timelines.cursorID, let index, let rows, _, _) = answer,
             index <= applied.index
         else { return }
         let fresh = rows.filter { reading.isFresh($0.chat) }.map {

@@ -8,8 +8,9 @@ public import ZooKeeperWire
 /// All nodes must agree on which nodes are alive and what each node owns, and ZooKeeper's clients
 /// need the same agreement for their locks. So every change to the tree or to a session is a
 /// command in the log of `g0`, and every replica applies these commands in the same order. The zxid
-/// of a change is its log index. The machine never decides that a client is dead, because replicas
-/// would disagree on that. The leader decides it, and proposes `expireSessions`.
+/// of a change is its log index, plus an offset that rises with elections (`ZxidJumps`). The
+/// machine never decides that a client is dead, because replicas would disagree on that. The leader
+/// decides it, and proposes `expireSessions`.
 ///
 /// For example, n2 creates the ephemeral znode `/rookery/nodes/2` with log entry 40, so the znode's
 /// `czxid` is 40. Later n2 crashes. After the timeout of its session, the leader proposes
@@ -34,6 +35,7 @@ public struct CoordinationMachine: ReplicatedMachine {
     private(set) var limits = MachineLimits()
     /// The position of the last command. Neither its index nor its time ever decreases.
     public internal(set) var applied: AppliedPosition
+    public internal(set) var jumps: ZxidJumps = ZxidJumps()
 
     public init(group: ReplicaGroupID) {
         self.init(group: group, tree: ZnodeTree())
@@ -60,6 +62,10 @@ public struct CoordinationMachine: ReplicatedMachine {
         return carryOut(decoded, into: &effects)
     }
 
+    public mutating func skipNumbers(before position: AppliedPosition) {
+        jumps.jump(from: applied, to: position)
+    }
+
     /// Returns `CoordinationCounts`, whatever the query. Everything else is read from the local
     /// replica with `data(at:for:)` and similar functions.
     public func answer(_ query: Bytes) -> Bytes { counts.encoded() }
@@ -70,12 +76,12 @@ public struct CoordinationMachine: ReplicatedMachine {
 
     private var currentSnapshot: CoordinationSnapshot {
         CoordinationSnapshot(
-            applied: applied, expiryTerm: expiryTerm, nodes: tree.nodes, sessions: sessions,
-            closing: closing)
+            applied: applied, jumps: jumps, expiryTerm: expiryTerm, nodes: tree.nodes,
+            sessions: sessions, closing: closing)
     }
 
     /// The zxid of the last command.
-    public var zxid: Zxid { Zxid(Int64(bitPattern: applied.index.rawValue)) }
+    public var zxid: Zxid { Zxid(Int64(bitPattern: applied.index.rawValue &+ jumps.offset)) }
 
     public var counts: CoordinationCounts {
         CoordinationCounts(

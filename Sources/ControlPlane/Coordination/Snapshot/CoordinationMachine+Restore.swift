@@ -8,8 +8,10 @@ extension CoordinationMachine {
         self.init(group: group, tree: .empty)
         var reader = ByteReader(bytes)
         let version = try reader.read(UInt8.self)
+        let hasJumps: Bool = version == CoordinationSnapshot.jumpsVersion
         try reader.expect(
-            version == CoordinationSnapshot.formatVersion, "snapshot format \(version)")
+            hasJumps || version == CoordinationSnapshot.formatVersion, "snapshot format \(version)")
+        if hasJumps { jumps = try ZxidJumps(from: &reader) }
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
         expiryTerm = Term(try reader.read(UInt64.self))
         try restoreSessions(from: &reader)

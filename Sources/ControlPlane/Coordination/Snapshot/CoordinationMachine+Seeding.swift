@@ -9,10 +9,11 @@ extension CoordinationMachine {
     /// data, ACLs, versions and counters of sequential names.
     ///
     /// - Parameter tables: the new cluster's znodes, from `/rookery` down, each after its parent.
-    /// - Precondition: `index` is above every zxid in the tree.
+    /// - Precondition: `index` is above the index of the tree's last command.
     public mutating func beginCluster(at index: LogIndex, tables: [(path: ZnodePath, data: Bytes)])
     {
-        applied = AppliedPosition(index: index, time: WallTime(milliseconds: 0))
+        // The time stays, because the next jump of the zxids counts from it.
+        applied = AppliedPosition(index: index, time: applied.time)
         // The new cluster's terms begin anew. With the old term, no leader could expire a session.
         expiryTerm = Term.zero
         sessions = SessionTable()
@@ -23,7 +24,7 @@ extension CoordinationMachine {
             else { unreachable("\(path) exists, or its parent does not") }
             let node = Znode(
                 path: path, data: data, access: .open, kind: .persistent, by: zxid,
-                at: applied.time)
+                at: WallTime(milliseconds: 0))
             _ = tree.insert(node, under: parent)
             tree[parent].childrenCreated &+= 1
             tree[parent].childrenChangedBy = node.createdBy

@@ -8,8 +8,11 @@ internal import ZooKeeperWire
 /// not written.
 struct CoordinationSnapshot: MachineSnapshot {
     static let formatVersion: UInt8 = 1
+    /// The version of a tree whose zxids have jumped. `jumps` follows this byte.
+    static let jumpsVersion: UInt8 = 2
 
     let applied: AppliedPosition
+    let jumps: ZxidJumps
     /// The highest term whose leader has expired sessions. The state machine ignores expiries from
     /// the leaders of earlier terms.
     let expiryTerm: Term
@@ -20,7 +23,8 @@ struct CoordinationSnapshot: MachineSnapshot {
 
     func encode(into writer: inout ByteWriter) {
         writer.expect(1 << 16)
-        writer.write(Self.formatVersion)
+        writer.write(jumps.offset > 0 ? Self.jumpsVersion : Self.formatVersion)
+        if jumps.offset > 0 { jumps.encode(into: &writer) }
         writer.write(applied.index)
         writer.write(applied.time)
         writer.write(expiryTerm.rawValue)

@@ -26,7 +26,7 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         appliedThrough = max(appliedThrough, index)
-        zxid = machine.zxid
+        (zxid, jumps) = (machine.zxid, machine.jumps)
         for effect in effects { handle(effect, machine, into: &directives) }
         tryWaitingHandshakes(into: &directives)
         advanceReady(machine, into: &directives)
@@ -44,7 +44,7 @@ extension CoordinationServiceInstance {
         // This may lower both values. If this node's replica was replaced, the new one begins at a
         // lower index than the old one had reached. After a recovery that lost entries, it does not
         // catch up with the old one either.
-        (appliedThrough, zxid) = (index, machine.zxid)
+        (appliedThrough, zxid, jumps) = (index, machine.zxid, machine.jumps)
         for slot in table.indices where table[slot].isLive {
             switch table[slot].stage {
             case .opening, .open: drop(slot, into: &directives)

@@ -61,8 +61,8 @@ extension CoordinationServiceInstance {
         // Do not show a client an older state than it has already seen.
         guard hasApplied(request.lastZxidSeen) else {
             if barrier != .none, barrier <= barriers.passed {
-                // A restore or a recovery has lost that state. Clients forget their zxid only when
-                // their session expires, and would otherwise try for ever.
+                // The tree has lost that state. Clients forget their zxid only when their session
+                // expires, and would otherwise try for ever.
                 refuse(request, slot, into: &directives)
                 return true
             }

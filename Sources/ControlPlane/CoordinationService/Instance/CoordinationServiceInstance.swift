@@ -47,6 +47,8 @@ public struct CoordinationServiceInstance: Sendable {
     /// because a barrier only guarantees commands. Another node that has passed a barrier may lack
     /// a later entry, such as a new leader's first one.
     var zxid: Zxid = .zero
+    /// The jumps that zxids have made up to `zxid`.
+    var jumps: ZxidJumps = ZxidJumps()
     /// The moment of the latest event.
     var now: Moment
     var nextTick: Instant
@@ -109,11 +111,12 @@ public struct CoordinationServiceInstance: Sendable {
         return min(nextTick, retryAt)
     }
 
-    /// Whether this node has applied the zxid that a client has seen. It compares with the last log
-    /// entry and not the last command, because a client's session can outlast the upgrade from
-    /// release 0.7, which gave out the zxids of entries that are no commands.
+    /// Whether this node has applied the zxid that a client has seen. It also compares with the
+    /// last log entry, because a client's session can outlast the upgrade from release 0.7, which
+    /// gave out the zxids of entries that are no commands.
     func hasApplied(_ seen: Zxid) -> Bool {
-        seen <= Zxid(Int64(bitPattern: appliedThrough.rawValue))
+        let last: Zxid = max(zxid, Zxid(Int64(bitPattern: appliedThrough.rawValue)))
+        return seen <= last && !jumps.hasSkipped(seen)
     }
 
     var hasLeader: Bool {

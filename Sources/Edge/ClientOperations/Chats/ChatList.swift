@@ -160,14 +160,18 @@ extension SyncCursor {
     }
 
     /// Merges the cursor's positions with those of the answer, keeping the higher one for each
-    /// message group. A position from before a recovery or restore (another timeline) is kept, so
-    /// that the client gets a `reset`, which tells it to load everything anew. Groups that were
-    /// split, or in which the user has no chat left (`found.ended`), are dropped.
+    /// message group. A position in an earlier timeline is kept if the cursor is outdated, so that
+    /// the client gets a `reset`, which tells it to load everything anew. Groups that were split,
+    /// or in which the user has no chat left (`found.ended`), are dropped.
     public func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         for next in headsPositions + found.positions where !found.ended.contains(next.group) {
             let known = merged[next.group] ?? next
-            merged[next.group] = known.timeline == next.timeline ? max(known, next) : known
+            if known.timeline == next.timeline {
+                merged[next.group] = max(known, next)
+            } else if !found.isOutdated {
+                merged[next.group] = next
+            }
         }
         return merged.values.map {
             GroupPosition(group: $0.group, index: $0.index, timeline: $0.timeline)

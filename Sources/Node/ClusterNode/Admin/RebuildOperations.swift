@@ -158,8 +158,7 @@ struct JudgeBackupOrigin: AdminOperation {
             }
             // A mismatch counts only if the group remembers all its timelines. A group that was
             // recovered may have begun empty, and so have forgotten its past.
-            let remembersAll =
-                timelines.current?.era == .first && timelines.count <= Timelines.keptMaximum
+            let remembersAll = timelines.current?.era == .first && timelines.isComplete
             if remembersAll, !named.isEmpty, named.count == input.timelines.count {
                 origin = .otherCluster
             }

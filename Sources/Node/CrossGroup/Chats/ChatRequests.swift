@@ -34,6 +34,9 @@ public struct ChatRequests: Sendable {
         /// The group id under which cursors store the position in the user's membership group.
         let accountsGroup: ReplicaGroupID?
         /// The unread totals of the groups that have answered.
+        /// Whether the groups check the cursor's positions. In older formats they cannot, and any
+        /// change of the timeline means a loss.
+        var isChecked: Bool = false
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0
@@ -159,16 +162,22 @@ public struct ChatRequests: Sendable {
     /// - Parameter accounts: used only by a deliberate bug (a planted fault) of the fault tests.
     public mutating func askList(
         _ wanted: ListRequest, among accounts: PartitionMap? = nil,
-        for request: RequestID, at time: WallTime = WallTime(milliseconds: 0)
+        for request: RequestID, at time: WallTime = WallTime(milliseconds: 0),
+        in format: ClusterFormat = .first
     ) {
         var accountsGroup = accountsGroup
         if isPlanted(.updatesUnderSuccessor) {
             accountsGroup = accounts?.accountsGroup(of: wanted.user) ?? accountsGroup
         }
-        pending[request] = PendingList(wanted: wanted, time: time, accountsGroup: accountsGroup)
+        var list: PendingList = PendingList(
+            wanted: wanted, time: time, accountsGroup: accountsGroup)
+        list.isChecked = format.has(.electionTimelines)
+        let seen: TimelinePosition? = accountsGroup.flatMap { list.seen(in: $0) }
+        pending[request] = list
         // A list without a cursor needs no past updates of the account.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
-        directives.append(.lookUp(.chatList(user: wanted.user, since: since), for: request))
+        directives.append(
+            .lookUp(.chatList(user: wanted.user, since: since, seen: seen), for: request))
     }
 
     /// Whether the list's `lookUp` may wait, so that it shares a frame to the other node with
@@ -342,7 +351,17 @@ extension ChatRequests.PendingList {
     private func query(
         to group: ReplicaGroupID, _ shown: ShownChats, before: ListPlace?, limit: Int
     ) -> MessageQuery {
-        .shownList(shown, since: since(group), before: before, limit: UInt16(clamping: limit))
+        .shownList(
+            shown, since: since(group), before: before, limit: UInt16(clamping: limit),
+            seen: seen(in: group))
+    }
+
+    /// The cursor's position that this group is to check.
+    fileprivate func seen(in group: ReplicaGroupID) -> TimelinePosition? {
+        guard isChecked, let known = wanted.since.first(where: { $0.group == group }) else {
+            return nil
+        }
+        return TimelinePosition(known.index, of: known.timeline)
     }
 
     /// Returns the queries that replace the one to a group that has ended; nil if `newer` does not
@@ -395,8 +414,7 @@ extension ChatRequests.PendingList {
         heads += some
     }
 
-    /// Whether the client may have stored something that a group has lost in a recovery or a
-    /// restore.
+    /// Whether the client may have stored something that a group has lost.
     private func followsLoss(_ page: ListedChats, _ accountsGroup: ReplicaGroupID) -> Bool {
         if isPlanted(.staleCursorAccepted) { return false }
         // The cursor lacks a group if the user's first chats there came later, as pushes, or if
@@ -404,8 +422,11 @@ extension ChatRequests.PendingList {
         let since = wanted.position(of: accountsGroup) ?? (page.ended.isEmpty ? nil : .zero)
         let isBeforeRecovery = since.map { $0 < account?.lastRecovery ?? .zero } ?? false
         return page.positions.contains { position in
-            let known = wanted.since.first { $0.group == position.group }
-            return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
+            guard let known = wanted.since.first(where: { $0.group == position.group }) else {
+                return isBeforeRecovery
+            }
+            if isChecked { return position.timeline == TimelineID.lost }
+            return known.timeline != position.timeline
         }
     }
 

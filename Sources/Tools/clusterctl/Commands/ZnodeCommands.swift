@@ -104,7 +104,7 @@ struct ZnodeStatCommand: Command {
         path: ["znode", "stat"], summary: "Shows the stat of a znode.",
         operands: [ZnodePathArgument.operand],
         details: """
-            Transaction ids (zxid) are indexes of log entries, in hexadecimal as in ZooKeeper's
+            Transaction ids (zxid) rise with each change, and are in hexadecimal as in ZooKeeper's
             tools. Times are those that the group's leader has logged. The answer is linearizable:
             it includes every change that any client has seen before.
             JSON: {path, through, stat}; zxids are decimal there, times are Unix milliseconds.

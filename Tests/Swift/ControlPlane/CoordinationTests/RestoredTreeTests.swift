@@ -35,6 +35,30 @@ struct RestoredTreeTests {
         #expect(try tree.stat("/queue/job-0000000002").czxid > Zxid(Int64(Self.first)))
     }
 
+    @Test("after a return to a copy, zxids are higher, and the lost ones count as skipped")
+    func copied() throws {
+        var copy: TestTree = TestTree(sessions: 1)
+        copy.now = 1_800_000_000_000
+        copy.create("/kept")
+        var zxids: [Zxid] = [copy.machine.zxid]
+        for seconds in [Int64(5), 6] {
+            var tree: TestTree = copy
+            // The leader's empty entry.
+            tree.index += 1
+            tree.now += seconds * 1_000
+            tree.machine.skipNumbers(
+                before: AppliedPosition(
+                    index: LogIndex(tree.index + 1), time: WallTime(milliseconds: tree.now)))
+            tree.create("/lock")
+            let machine: CoordinationMachine = try tree.restored().machine
+            #expect(try tree.stat("/lock").czxid == machine.zxid)
+            #expect(zxids.allSatisfy { $0 < machine.zxid })
+            #expect(zxids.dropFirst().allSatisfy { machine.jumps.hasSkipped($0) })
+            #expect(!machine.jumps.hasSkipped(zxids[0]) && !machine.jumps.hasSkipped(machine.zxid))
+            zxids.append(machine.zxid)
+        }
+    }
+
     @Test("the sessions, their znodes, the old tables and the term of the last expiry are gone")
     func removed() throws {
         var old: TestTree = TestTree(sessions: 1)

@@ -204,7 +204,7 @@ struct ChatRequestsTests {
         let other = Self.list([Self.head(3, at: 70)], through: 7)
         requests.received(other, from: Self.groups[1], Self.partitions, for: Self.request)
         requests.received(.failed(.groupEnded), from: Self.groups[0], Self.split, for: Self.request)
-        for case .query(.shownList(_, .zero, _, _), let group, _) in requests.takeDirectives() {
+        for case .query(.shownList(_, .zero, _, _, _), let group, _) in requests.takeDirectives() {
             let heads = [Self.head(UInt64(group.rawValue), at: Int64(group.rawValue))]
             requests.received(
                 Self.list(heads, through: 9), from: group, Self.split, for: Self.request)

@@ -60,7 +60,7 @@ struct RelistingTests {
         private mutating func answer(
             _ query: MessageQuery, _ group: ReplicaGroupID, _ isMember: Bool
         ) -> ClusterResponse {
-            if case .shownList(_, let index, _, _) = query {
+            if case .shownList(_, let index, _, _, _) = query {
                 since[group] = index
                 return .page(
                     .listIn(.unnamed, index: LogIndex(40), [], isDone: true, totals: UnreadTotals())

@@ -32,7 +32,9 @@ struct UnreadRequestsTests {
         account.blocked = [UserID(9)]
         requests.found(.found(.chatList(account)), partitions, for: RequestID(1), at: start)
         var asked: [HiddenMessages] = []
-        for case .query(.shownList(let shown, let index, _, _), _, _) in requests.takeDirectives() {
+        for case .query(.shownList(let shown, let index, _, _, _), _, _)
+            in requests.takeDirectives()
+        {
             #expect(index == LogIndex(since))
             asked.append(shown[ChatID(1)])
         }
