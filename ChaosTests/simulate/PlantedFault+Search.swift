@@ -322,6 +322,8 @@ extension PlantedFault {
             )
         case .recoveryKeepsTimeline:
             (.plan("going_back"), "IdsAreGivenOnce", "a recovered group begins a timeline")
+        case .electionSkipsNoNumbers:
+            (.plan("volume_snapshots"), "IdsAreGivenOnce", "ids jump ahead after an election")
         case .staleCursorAccepted:
             (.plan("going_back"), "StaleCursorsAreReset", "a cursor of another timeline gets reset")
         case .chatsNotReconciled:

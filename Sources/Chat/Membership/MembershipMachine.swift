@@ -39,6 +39,8 @@ public struct MembershipMachine: ReplicatedMachine {
     /// The format of the last rules in the log, for queries. Unlike `format`, it is known right
     /// after a start or an upgrade, before any command.
     var followedFormat: ClusterFormat = .first
+    /// The timelines of these rules, against which queries check cursors.
+    var timelines = Timelines()
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
     /// Ascending by id.

@@ -10,7 +10,39 @@ import Settings
 /// The leader proposes no command and answers no query before it has applied that entry. Whether a
 /// timeline is due follows from the replicated state and the term alone. So if the leader crashes,
 /// the next one comes to the same conclusion.
+///
+/// The ordinary timelines that follow each election need no such wait. Every replica derives them
+/// while it applies the log (see `Timelines`).
 extension ReplicaInstance {
+    /// Applies the empty entry with which a leader starts its term.
+    mutating func recordElection(at index: LogIndex) {
+        guard loggedRules?.has(.electionTimelines) == true, loggedRules?.end == nil else { return }
+        loggedRules?.timelines.recordElection(at: index)
+        machine.follow(rules)
+    }
+
+    /// Begins a timeline with the command at `position`, which is the first after an election.
+    mutating func recordFirstCommand(at position: AppliedPosition) {
+        loggedRules?.timelines.recordFirstCommand(at: position.index, time: position.time)
+        machine.follow(rules)
+        if isPlanted(.electionSkipsNoNumbers) { return }
+        machine.skipNumbers(before: position)
+    }
+
+    /// Adds this replica's ordinary timelines to the rules from the log entry at `index`.
+    func continuingTimelines(in next: MachineRules, at index: LogIndex) -> MachineRules {
+        guard let earlier = loggedRules else { return next }
+        var adopted: MachineRules = next
+        adopted.timelines.takeOrdinary(from: earlier.timelines)
+        // A restore from an older backup has its election under older rules, and no `Timeline`
+        // tells the coordination group of the loss. So its upgrade counts as an election.
+        if !Machine.followsTimelines, next.has(.electionTimelines), !earlier.has(.electionTimelines)
+        {
+            adopted.timelines.recordElection(at: index)
+        }
+        return adopted
+    }
+
     /// Whether commands and queries wait for a new timeline. `loggedRules` are the rules in force.
     /// `newerRules` are those that the cluster's tables ask for, if they are newer.
     var awaitsTimeline: Bool {

@@ -78,6 +78,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
 
     /// A recovered group begins no new timeline, so it gives out the same ids again.
     case recoveryKeepsTimeline
+    /// Ids and zxids do not jump after an election, so they return with copies of the disks.
+    case electionSkipsNoNumbers
     /// A chat list accepts a cursor from before a loss of data, instead of resetting it.
     case staleCursorAccepted
     case chatsNotReconciled

@@ -70,7 +70,10 @@ extension Rewind {
     /// use, and then checks that no old token or cursor works for their new owners.
     mutating func checkNewCluster(after old: Memory) throws(Violation) {
         (people, chats) = ([], [])
-        while people.last?.user ?? UserID(0) < old.people[old.people.count - 1].user {
+        let last: UserID = old.people[old.people.count - 1].user
+        // The old ids may have jumped at an election, too far to count up to them.
+        let maximum: Int = 2 * (old.people.count + cluster.plan.clients)
+        while people.last?.user ?? UserID(0) < last, people.count < maximum {
             try live(steps: 10)
         }
         _ = try checkTokens(of: old.people[...])

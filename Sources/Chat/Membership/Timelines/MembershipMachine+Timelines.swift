@@ -15,6 +15,7 @@ extension MembershipMachine {
     /// Takes over the format of these rules, and their timeline if it is a new one.
     public mutating func follow(_ rules: MachineRules) {
         followedFormat = rules.format
+        timelines = rules.timelines
         guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
         // A group that has never had a command counts its ids from 1. An earlier cluster with the
         // same secrets may have issued tokens for these ids, so the group begins a new token epoch.
@@ -27,6 +28,24 @@ extension MembershipMachine {
         skipLostIDs(since: latest, at: timeline.time)
         // The lost log entries may have given out MLS key packages that must be used only once.
         dropOneTimeKeyPackages()
+    }
+
+    /// The jump is the same however many partitions the group has. A lost history may have split,
+    /// and must not have jumped further for that.
+    public mutating func skipNumbers(before position: AppliedPosition) {
+        guard let own = restores.timeline else { return }
+        // After a loss, ids are about the milliseconds since 2020: see `skipLostIDs`.
+        let jump: CounterJump = CounterJump(
+            from: applied.index > own.shared ? applied.time : own.time, to: position.time,
+            origin: own.followsLoss ? CounterJump.earliestOrigin : own.time, rate: 1)
+        restores.users.raise(by: jump, at: users.count)
+        restores.chats.raise(by: jump, at: chats.count)
+        devicesCreated = jump.raising(devicesCreated)
+        restores.reportsSkipped = jump.raising(
+            max(restores.reportsSkipped, apps.reports.newest.rawValue))
+        // Snapshots must include `apps` from now on, or the jump of its audit log would be lost.
+        apps.isUsed = true
+        apps.audit.raise(by: jump)
     }
 
     mutating func carryOut(

@@ -183,6 +183,9 @@ extension Feature {
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.
     @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
+    /// Every election begins a timeline, in which ids and zxids jump ahead, and groups check the
+    /// positions in cursors. Before, a return to copies of the disks gave the same numbers again.
+    @inlinable public static var electionTimelines: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }
