@@ -15,6 +15,9 @@ RELEASE = Preparation("build/release", "scripts/build", (), SHARED)
 TESTS = Preparation("build/tests", "scripts/build --tests", (RELEASE,), BACKGROUND)
 QUICK = Preparation("build/quick", "scripts/test --quick --build-only", (), BACKGROUND)
 PLANTED = Preparation("build/planted-faults", "scripts/build --planted-faults simulate")
+PLANTED_NODES = Preparation(
+    "build/planted-nodes", "scripts/build --planted-faults chatnode clusterctl"
+)
 PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test planted --build-only")
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
@@ -215,6 +218,8 @@ def fault_parts() -> Iterator[Part]:
     yield long("full-disks", "disks that fill up, also while the bucket is down", disks)
     advice = "need_root; " + real_nodes("storage_advice.py")
     yield long("storage-advice", "the advice of each critical problem about storage works", advice)
+    trap = "ROOKERY_PROGRAMS=.build-planted/release " + real_nodes("trapped_entry.py")
+    yield long("trapped-entry", "the way out if an entry crashes all nodes", trap, (PLANTED_NODES,))
     kernel = real_nodes("kernel_faults.py")
     yield long("kernel-faults", "reads at a leader that the kernel cuts off", kernel, (RELEASE,))
     cuts = {name: real_nodes(f"power_cuts.py {name}") for name in ["ext4", "xfs"]}

@@ -120,9 +120,16 @@ class Examples(unittest.TestCase):
         cluster.start()
         self.give_it_what_the_examples_name(cluster)
         for name in examples():
-            if name not in ON_SEVERAL_NODES:
+            if name not in [*ON_SEVERAL_NODES, "log dump"]:
                 with self.subTest(name):
                     self.follow(cluster, name, may_be_early=name in ["group split", "node ready"])
+
+    def test_the_example_for_a_stopped_node(self) -> None:
+        cluster = self.enterContext(Cluster(1, shards=1))
+        cluster.start()
+        User(cluster, "anna").post("Hello")
+        cluster.kill(0)
+        self.follow(cluster, "log dump")
 
     def give_it_what_the_examples_name(self, cluster: Cluster) -> None:
         anna, mallory, ben = (User(cluster, name) for name in ["anna", "mallory", "ben"])

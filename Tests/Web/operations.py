@@ -177,6 +177,12 @@ class Problems(OperatorCheck):
         expect(self.page.locator("#state")).to_have_text("no problems")
         self.assertEqual(cluster.run("clusterctl", "problems").returncode, 0)
 
+    def test_a_group_is_halted(self):
+        cluster = self.start()
+        cluster.kill(0)
+        cluster.start_node(0, "--halt", "g100:812")
+        self.sees("group_halted", "g100 is halted at index 812 on n1")
+
     def test_a_group_shrinks_and_stops(self):
         cluster = self.start(3)
         cluster.run("clusterctl", "group", "demote", "g1", "n3").check_returncode()

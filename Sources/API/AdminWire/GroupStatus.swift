@@ -56,6 +56,8 @@ public struct GroupStatus: AdminShape {
     /// Whether the group was split, so that its successors serve its partitions. The replica is
     /// kept until the successors' voters have caught up.
     public var hasEnded = false
+    /// The entry at which `chatnode --halt` has halted this replica; nil if it is not halted.
+    public var haltedAt: LogIndex?
 
     public init(
         group: ReplicaGroupID, kind: Kind, node: NodeID, role: Role, leader: NodeID?, term: Term
@@ -93,6 +95,7 @@ public struct GroupStatus: AdminShape {
         json.member(partitions: partitions)
         if let accounts { json.member("accounts", accounts) }
         if hasEnded { json.member("ended", true) }
+        if let haltedAt { json.member("halted_at", numbered: haltedAt) }
         if let digest { json.member("digest", digest: digest) }
     }
 
@@ -118,5 +121,6 @@ public struct GroupStatus: AdminShape {
         partitions = try fields.partitionsIfAny()
         accounts = fields.value("accounts") == nil ? nil : try fields.number("accounts")
         hasEnded = try fields.flagIfAny("ended")
+        haltedAt = try fields.numberedIfAny("halted_at")
     }
 }

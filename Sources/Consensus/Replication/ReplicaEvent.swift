@@ -47,6 +47,8 @@ public enum ReplicaEvent: Sendable {
     case snapshotWanted
     /// Go on as the only voter of the group, which has lost its majority for good.
     case recoveryOrdered(in: Era)
+    /// The node has just started, and the operator says that this entry crashes the program.
+    case haltOrdered(at: LogIndex)
     /// Another replica has recovered the group.
     case groupRecovered(in: Era)
     /// No node is known to have data of the group: these nodes may create it. An empty list
@@ -76,7 +78,7 @@ extension ReplicaInstance {
         case .received(let message, let member, let replica):
             receive(message, from: member, to: replica, at: now, into: &directives)
         case .receivedPiece(let piece, let member, let replica):
-            guard replica == raft.identity.replica else { return }
+            guard replica == raft.identity.replica, raft.haltIndex == nil else { return }
             receive(piece, from: member, at: now, into: &directives)
         case .pieceAllowed(let member): sendPiece(to: member, at: now, into: &directives)
         case .receivedPieceResult(let result, let member, let replica):
@@ -110,6 +112,7 @@ extension ReplicaInstance {
             dropStalledArrival(into: &directives)
             raft.recover(in: era, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)
+        case .haltOrdered(let index): raft.halt(at: index)
         case .groupRecovered(let era):
             raft.groupDidRecover(in: era, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)

@@ -35,6 +35,10 @@ public enum Observation: Hashable, Sendable {
     case recoveryIgnored(ReplicaGroupID, Term)
     /// An order to recover the group is not carried out, because the group has its majority.
     case recoveryRefused(ReplicaGroupID, leader: NodeID)
+    /// The replica takes no part in its group, because of `--halt`.
+    case replicaHalted(ReplicaGroupID, at: LogIndex)
+    /// `--halt` names no entry that this node could still apply.
+    case haltIgnored(ReplicaGroupID, at: LogIndex)
     /// A snapshot has been saved to the disk.
     case snapshotKept(ReplicaGroupID, LogIndex, bytes: Int)
     /// The disk has no space for a snapshot. It is made when there is.
@@ -184,6 +188,8 @@ extension Observation: Loggable {
                 "recovering the group from this replica alone: known to be committed up to index"
                     + " \(commit.digits), the log ends at \(last.digits)", .index(last)
             ).of(group)
+        case .replicaHalted(let group, let index): Self.haltedLine(index).of(group)
+        case .haltIgnored(let group, let index): Self.ignoredHaltLine(index).of(group)
         case .recoveryIgnored(let group, let term):
             .warn(
                 "replication.ignored_recovery",
@@ -254,6 +260,20 @@ extension Observation: Loggable {
                 .index(index), .reason("\(failure)")
             ).of(group)
         }
+    }
+
+    private static func haltedLine(_ index: LogIndex) -> LogLine {
+        .warn(
+            "replication.halted_replica",
+            "halted at index \(index.digits): the replica takes no part in its group",
+            .index(index))
+    }
+
+    private static func ignoredHaltLine(_ index: LogIndex) -> LogLine {
+        .warn(
+            "replication.ignored_halt",
+            "not halted: this node has no command to apply at index \(index.digits), so --halt"
+                + " does nothing", .index(index))
     }
 
     private static func clockLine(_ ahead: Int64) -> LogLine {

@@ -8,7 +8,7 @@ extension ReplicaEvent {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,
             .snapshotPossible, .arrivalDropped, .leadershipAllowed, .snapshotDamaged, .lookedUp,
-            .historyFlushWritten, .runsArrived, .runsOutdated, .succeeded:
+            .historyFlushWritten, .runsArrived, .runsOutdated, .succeeded, .haltOrdered:
             true
         case .received, .receivedPiece, .receivedPieceResult, .pieceAllowed, .timeAdvanced,
             .turnEnded, .peerUnreachable, .peerRefused, .bulkLinkLost, .snapshotWanted,

@@ -19,6 +19,8 @@ struct ChatNodeArguments {
     /// log, although the disk seems to have gone back to an older state. The node has printed this
     /// number when it refused that log.
     var keptLog: UInt64?
+    /// The entries of `--halt`. With it, an operator says that an entry crashes this program.
+    var halts: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
     /// For tests: `/echo` is a WebSocket that sends every message back.
     var servesEcho = false
     /// The count of `--connection-threads`.
@@ -40,6 +42,7 @@ struct ChatNodeArguments {
         var log = ObservationPrinter.Format()
         var term: Term?
         var keptLog: UInt64?
+        var halts = SortedMap<ReplicaGroupID, LogIndex>()
         var servesEcho = false
         var threadsCount: Int?
         var handsOverSingleWrites = false
@@ -75,6 +78,11 @@ struct ChatNodeArguments {
                 guard keptLog != nil else {
                     return .wrong("--keep-log needs the number that the node logs")
                 }
+            case "--halt":
+                guard let entry = logEntry(rest.popFirst() ?? ""), halts[entry.group] == nil else {
+                    return .wrong("--halt needs GROUP:INDEX, such as g100:812, once for a group")
+                }
+                halts[entry.group] = entry.index
             case "--config":
                 guard let value = rest.popFirst() else { return .wrong("--config needs a file") }
                 config = value
@@ -91,7 +99,17 @@ struct ChatNodeArguments {
         return .run(
             ChatNodeArguments(
                 config: config, node: node, log: log, lostCoordinationTerm: term,
-                keptLog: keptLog, servesEcho: servesEcho, threadsCount: threadsCount,
+                keptLog: keptLog, halts: halts, servesEcho: servesEcho, threadsCount: threadsCount,
                 handsOverSingleWrites: handsOverSingleWrites))
+    }
+
+    /// Reads `g100:812` or `100:812`.
+    private static func logEntry(_ text: String) -> (group: ReplicaGroupID, index: LogIndex)? {
+        let rest: Substring = text.dropFirst(text.hasPrefix("g") ? 1 : 0)
+        let parts: [Substring] = rest.split(separator: ":", omittingEmptySubsequences: false)
+        guard parts.count == 2, let group = ReplicaGroupID(digits: String(parts[0])),
+            let index = LogIndex(digits: String(parts[1])), index > .zero
+        else { return nil }
+        return (group, index)
     }
 }

@@ -11,7 +11,7 @@ enum ChatNodeCommand {
     static let help = """
         usage: chatnode --config FILE --node ID [--json] [--log-level LEVEL]
                         [--connection-threads COUNT]
-                        [--recover-coordination TERM] [--keep-log NUMBER]
+                        [--recover-coordination TERM] [--keep-log NUMBER] [--halt GROUP:INDEX]
 
         Runs one node of the cluster that FILE describes, until SIGTERM.
 
@@ -31,6 +31,9 @@ enum ChatNodeCommand {
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
                             its majority was lost for good
+          --halt GROUP:INDEX
+                            run without this group, after "crashed while applying GROUP index
+                            INDEX". Its log stays as it is. Repeat the option for other groups
           --keep-log NUMBER  use the log that this node holds back, or has set aside, because a peer
                              remembers more of it. The node logs the number. What only that peer has
                              is given up. Given again, the option does nothing. It also keeps a new
@@ -143,6 +146,7 @@ enum ChatNodeCommand {
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
         plan.keptLog = arguments.keptLog
+        plan.halts = arguments.halts
         plan.seeds = configuration.seeds.map(\.description)
         plan.replicasCount = configuration.replicas
         plan.commit = Build.commit

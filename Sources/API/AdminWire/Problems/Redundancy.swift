@@ -24,7 +24,7 @@ public struct Redundancy {
         problems =
             sentences(
                 .groupLost, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
-                .historyUnreadable, .secretsDiffer, .restartBlocked)
+                .historyUnreadable, .secretsDiffer, .restartBlocked, .groupHalted)
             // These four count only when they are critical: a certificate has expired, a disk is
             // nearly full, an older cluster counts this cluster's nodes as its own, or the S3
             // bucket has lost attachments or is going to.

@@ -194,6 +194,9 @@ struct ChatRecord: Sendable {
     /// The member who becomes owner when the owner has left. `standing` rates how well a member can
     /// act as owner, and only the members with the highest rating are candidates. Among them it is
     /// the admin who joined first or, without admins, the member who joined first.
+    ///
+    /// - Parameter adminsOnly: true for a channel, which only an admin inherits. Without an admin,
+    ///   the result is then nil.
     func successorIndex(adminsOnly: Bool, by standing: (Member) -> Int) -> Int? {
         let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
         let candidates: [Int] = members.indices.filter { !adminsOnly || members[$0].role == .admin }

@@ -98,7 +98,7 @@ extension RaftInstance {
     /// True for a voter, and for a former voter until the entry that removed it is committed: its
     /// log may be the only one that can win an election (thesis §4.2.2).
     var canCampaign: Bool {
-        guard mayLead, !isSuperseded else { return false }
+        guard mayLead, !isSuperseded, haltIndex == nil else { return false }
         return electorate.isOwnVoter
             || !isRemoved && configurations.mayStillVote(identity.member)
     }

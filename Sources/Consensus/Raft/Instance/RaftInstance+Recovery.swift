@@ -20,7 +20,7 @@ extension RaftInstance {
     public var isSuperseded: Bool { !isPassive && newestEra > era }
 
     /// Goes on as the only voter. Every entry in the log is committed, whether it was before or
-    /// not.
+    /// not. A halted replica first drops the entries from `haltIndex` on.
     ///
     /// - Precondition: a configuration is in the log, and `era` is later than this replica's.
     public mutating func recover(
@@ -35,6 +35,7 @@ extension RaftInstance {
         voteLease = nil
         votesWithheldUntil = now
         follow(nil, because: .recovered, at: now, into: &directives)
+        dropHaltedEntries(into: &directives)
         append(RaftConfiguration(voters: [identity.member]), at: now, into: &directives)
         electionTimeoutElapsed(at: now, into: &directives)
         finishStep(at: now, into: &directives)

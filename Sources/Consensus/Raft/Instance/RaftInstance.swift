@@ -54,6 +54,8 @@ public struct RaftInstance: Sendable {
     var newestEra = Era.first
     /// Whether the node lets this replica lead. A fenced node, for example, may lead only `g0`.
     var mayLead = true
+    /// The entry at which an operator has halted this replica; nil if it takes part in its group.
+    public internal(set) var haltIndex: LogIndex?
     /// The group exists, although this replica may have no data of it. Another node has said so, or
     /// has sent a message to a replica that this node had before it lost its disk.
     var knowsGroupExists = false
@@ -264,7 +266,9 @@ public struct RaftInstance: Sendable {
             directives.append(.send(.announcement(.init(term: term)), to: sender))
             return
         }
-        guard !receiveFromOtherEra(message, from: sender, at: now, into: &directives) else {
+        guard !receiveFromOtherEra(message, from: sender, at: now, into: &directives),
+            haltIndex == nil
+        else {
             return finishStep(at: now, into: &directives)
         }
         adoptTerm(of: message, from: sender, at: now, into: &directives)

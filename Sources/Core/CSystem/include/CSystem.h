@@ -1,5 +1,5 @@
-// Declarations that the Glibc overlay lacks, calls that Swift cannot make, and CRC32C in hardware.
-// Nothing else lives here.
+// Declarations that the Glibc overlay lacks, calls that Swift cannot make, a thread-local variable
+// for the crash report, and CRC32C in hardware. Nothing else lives here.
 #ifndef ROOKERY_CSYSTEM_H
 #define ROOKERY_CSYSTEM_H
 
@@ -45,6 +45,11 @@ static inline void csystem_prefetch(const void *bytes, size_t count) {
 static inline intptr_t csystem_fetch_add(void *counter, intptr_t count) {
     return __atomic_fetch_add((intptr_t *)counter, count, __ATOMIC_RELAXED);
 }
+
+// Records the log entry that this thread is applying. The index 0 stands for none.
+extern void csystem_set_applying(uint64_t group, uint64_t index);
+// Names that entry on standard error, if there is one. A signal handler may call it.
+extern void csystem_report_applying(void);
 
 // CRC32C (Castagnoli) over `count` bytes, continuing from `crc`. 0 and 0 for an empty input.
 #if defined(__x86_64__)

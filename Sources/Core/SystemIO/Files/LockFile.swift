@@ -14,6 +14,15 @@ public struct LockFile: ~Copyable {
         throw .last("flock", path)
     }
 
+    /// Whether another process holds the lock. Unlike `take`, it creates and changes no file.
+    public static func isHeld(_ path: String) throws(SystemCallFailure) -> Bool {
+        let file = try OpenFile(path, .read)
+        // Closing the file releases this lock.
+        if retrying({ flock(file.descriptor, LOCK_SH | LOCK_NB) }) == 0 { return false }
+        if errno == EWOULDBLOCK { return true }
+        throw .last("flock", path)
+    }
+
     private init(file: consuming OpenFile) { self.file = file }
 
     // A child that another thread is starting has a copy of the descriptor, and would keep the

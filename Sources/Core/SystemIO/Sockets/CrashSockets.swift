@@ -1,6 +1,7 @@
+import CSystem
 import Glibc
 
-/// Ends all connections of this process when it crashes.
+/// Ends all connections of this process when it crashes, and prints the `CrashNote`.
 ///
 /// Writing the crash report takes a second and more, in which clients and peers would wait on
 /// sockets that look alive. If the report goes to a full pipe, writing it never ends, so a timer
@@ -52,6 +53,8 @@ private func crashed(
         _ = shutdown(descriptor, Int32(SHUT_RDWR))
         descriptor += 1
     }
+    // After the connections, because standard error may block.
+    csystem_report_applying()
     if let actionsBefore { _ = sigaction(signal, &actionsBefore[Int(signal)], nil) }
     // A fault happens again when the handler returns; a signal that was sent must be sent again.
     if let information, information.pointee.si_code <= 0 { _ = raise(signal) }

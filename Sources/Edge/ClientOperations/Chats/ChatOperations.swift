@@ -102,8 +102,8 @@ struct RemoveMember: Operation {
         "removeMember", query: ["ban?": .flag, "time?": .importTime],
         answers: [200: .memberAnswer], errors: [.notMember])
     private let command: MembershipCommand
-    /// If the owner leaves or a server key removes the owner, another member becomes owner. This
-    /// delays the answer until that has happened.
+    /// If the owner leaves or a server key removes the owner, another member becomes owner. Only an
+    /// admin inherits a channel. This delays the answer until that has happened.
     private var settlement: Settlement?
     /// The final answer, while `settlement` delays it.
     private var end: Step?

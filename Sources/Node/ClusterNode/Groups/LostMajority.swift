@@ -55,8 +55,9 @@ enum LostMajority {
 
     private static func goOn(from raft: RaftInstance, in era: Era) -> [GroupDirective] {
         let group = raft.identity.group
+        let last: LogIndex = min(raft.lastIndex, raft.haltIndex?.previous ?? raft.lastIndex)
         return [
-            .observe(.groupRecovered(group, commit: raft.commitIndex, last: raft.lastIndex)),
+            .observe(.groupRecovered(group, commit: raft.commitIndex, last: last)),
             .drive(group, .recoveryOrdered(in: era)),
         ]
     }
@@ -109,10 +110,11 @@ enum LostMajority {
         {
             return nil
         }
-        // A replica may vote unless its node is gone or has said that it does not have it.
+        // A replica may vote unless its node is gone or has said that it does not have it. A halted
+        // replica does not vote, and counts as missing.
         func isPresent(_ member: RaftMember) -> Bool {
-            member == raft.identity.member
-                || registrations[member.node] != nil && !change.nodesWithout.contains(member.node)
+            if member == raft.identity.member { return raft.haltIndex == nil }
+            return registrations[member.node] != nil && !change.nodesWithout.contains(member.node)
         }
         let sets = [raft.configuration.voters, raft.configuration.outgoing].filter { !$0.isEmpty }
         guard sets.contains(where: { $0.count(where: isPresent) <= $0.count / 2 }) else {

@@ -42,6 +42,12 @@ extension NodeInstance {
                 throw NodeStartFailure(error, restoring: found, of: group.id)
             }
         }
+        for (group, index) in plan.halts {
+            drive(group, .haltOrdered(at: index), at: moment)
+            let isHalted: Bool = replicas.raft(of: group)?.haltIndex != nil
+            observations.append(
+                isHalted ? .replicaHalted(group, at: index) : .haltIgnored(group, at: index))
+        }
     }
 
     /// Creates an empty replica, if there is none. `requester` gets its id once that is durable.

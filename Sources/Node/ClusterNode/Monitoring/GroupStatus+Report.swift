@@ -23,6 +23,7 @@ extension GroupStatus {
             status.first = raft.firstIndex
             status.last = raft.lastIndex
             status.lastTerm = raft.lastTerm
+            status.haltedAt = raft.haltIndex
             status.partitions = tables.share(of: group.id)?.partitions
             status.hasEnded = replicas.end(of: group.id) != nil
             if case .counts(let users, _, _)? = replicas.accountCounts(of: group.id) {

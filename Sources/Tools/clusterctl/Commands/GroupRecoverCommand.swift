@@ -29,6 +29,8 @@ struct GroupRecoverCommand: Command {
             voters from the nodes that are assigned to it.
             Refused while the group has a leader, or voters that can elect one. The coordination
             group comes first: see "chatnode --help".
+            A replica that "chatnode --halt" has halted is chosen before all others, and goes on
+            without the entry of that option and all later ones.
             Afterwards, no id from a lost entry is reused, clients read their chats again, the
             groups repair their lists of members, and the membership groups resynchronise.
             --backup and --empty are refused while a node that answers has data of the group. The
@@ -36,7 +38,7 @@ struct GroupRecoverCommand: Command {
             If attachments are in a bucket, the command ends with "bucket check".
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
             is null without --accept-loss, and unprotected is a list of sentences. With --backup
-            or --empty also {source, backup_time}.
+            or --empty also {source, backup_time}. dropped counts a halted replica's lost entries.
             """)
 
     private let group: ReplicaGroupID?
@@ -130,7 +132,10 @@ struct GroupRecoverCommand: Command {
     private func recovery(
         of summary: GroupSummary, _ responses: NodeResponses<[GroupStatus]>, roster: RosterStatus?
     ) throws(ControlFailure) -> PlannedRecovery {
-        let replicas = summary.replicas.filter { replica in
+        // If an entry crashes the nodes, only a halted replica can go on without it.
+        let halted: [GroupStatus] = summary.replicas.filter { $0.haltedAt != nil }
+        let candidates: [GroupStatus] = halted.isEmpty ? summary.replicas : halted
+        let replicas = (source == nil ? candidates : summary.replicas).filter { replica in
             !replica.members.isEmpty && (source.map { $0 == replica.node } ?? true)
         }
         // The last term decides which log is newer, then the length (Raft §5.4.1). Among equal
@@ -157,18 +162,20 @@ struct GroupRecoverCommand: Command {
         // is told which running nodes have no replica to go on from. Nodes without a vote count
         // too, because an earlier, interrupted recovery may have chosen one of them.
         let without = answered.filter { node in
-            gone.contains { $0.node == node }
+            gone.contains { $0.node == node } || halted.contains { $0.node == node }
                 || !voters.contains { $0.node == node }
                     && !summary.replicas.contains { $0.node == node && !$0.members.isEmpty }
         }
-        let newer = summary.replicas.filter {
+        let newer = candidates.filter {
             ($0.lastTerm ?? $0.term, $0.last) > (replica.lastTerm ?? replica.term, replica.last)
                 && !$0.members.isEmpty
         }
+        let last: LogIndex = min(replica.last, replica.haltedAt?.previous ?? replica.last)
         return PlannedRecovery(
             group: summary.group, source: replica.node,
-            committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: replica.last,
-            gone: gone.map(\.node), nodesWithout: without, newer: newer.map(\.node))
+            committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: last,
+            droppedCount: last.distance(to: replica.last), gone: gone.map(\.node),
+            nodesWithout: without, newer: newer.map(\.node))
     }
 
     private func carryOut(
@@ -210,12 +217,13 @@ private struct PlannedRecovery {
     let source: NodeID
     /// The last index that any node that answers knows to be committed.
     let committed: LogIndex
-    /// Where the replica's log ends.
+    /// Where the replica's log ends, without the entries that a halted replica drops.
     let last: LogIndex
+    let droppedCount: Int
     /// The voters whose nodes do not answer, or no longer have their replicas.
     let gone: [NodeID]
-    /// The nodes of `gone` that answer, and other nodes that answer and have neither a vote nor
-    /// data.
+    /// The nodes of `gone` that answer, those with halted replicas, and other nodes that answer and
+    /// have neither a vote nor data.
     let nodesWithout: [NodeID]
     /// Nodes that answer with a newer log than the one that `--from` has chosen.
     let newer: [NodeID]
@@ -245,13 +253,19 @@ private struct PlannedRecovery {
         let start =
             outcome == nil
             ? "\(group) would go on from \(source)" : "\(group) goes on from \(source)"
+        let warnings: String = unprotected.map { "\n  \($0)" }.joined()
+        guard droppedCount == 0 else {
+            let end: LogIndex = last.advanced(by: droppedCount)
+            return "\(start), which is halted; lost are its entries \(last.next.digits) to"
+                + " \(end.digits), which a corrected program would keep\(warnings)"
+        }
         let known =
             committed > last
             ? "entries \(last.next.digits) to \(committed.digits) were committed and are missing"
             : "known to be committed up to index \(committed.digits)"
         return start + ", whose log ends at index \(last.digits); \(known);"
             + " lost is what only \(nodes.isEmpty ? "other nodes" : nodes) had after that"
-            + unprotected.map { "\n  \($0)" }.joined()
+            + warnings
     }
 
     func write(into json: inout JSONWriter) {
@@ -260,6 +274,7 @@ private struct PlannedRecovery {
         json.member("from", UInt64(source.rawValue))
         json.member("committed", committed.rawValue)
         json.member("last", last.rawValue)
+        if droppedCount > 0 { json.member("dropped", UInt64(droppedCount)) }
         json.key("missing")
         json.beginArray()
         for node in gone { json.value(UInt64(node.rawValue)) }

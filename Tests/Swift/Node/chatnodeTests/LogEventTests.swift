@@ -133,6 +133,7 @@ struct LogEventTests {
             .groupRecovered(group, commit: LogIndex(7), last: LogIndex(9)),
             .recoveryIgnored(group, Term(3)), .recoveryRefused(group, leader: peer),
             .snapshotRefused(group, from: peer, failure),
+            .replicaHalted(group, at: LogIndex(7)), .haltIgnored(group, at: LogIndex(7)),
             .recovered(group, term: Term(3), snapshot: LogIndex(9), last: LogIndex(40)),
             .rolledBack(frame: 4, verdict), .logHeldBack(verdict), .logKept,
             .peerRolledBack(
@@ -454,6 +455,8 @@ struct LogEventTests {
         replication.created_replica info group replica
         replication.declined_replica warn group
         replication.group_ended info group
+        replication.halted_replica warn group index
+        replication.ignored_halt warn group index
         replication.ignored_recovery warn group term
         replication.recovered_group warn group index
         replication.refused_recovery warn group peer
