@@ -272,7 +272,8 @@ let modules: [Module] = [
         uses: [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
-            "Settings", "Placement", "Credentials", "ChatExports", "S3Client",
+            "Settings", "Placement", "Credentials", "ChatExports", "S3Client", "Replication",
+            "Coordination", "Messages", "MessageWire", "MembershipWire",
         ], isProgram: true, optimization: .size),
     Module(
         name: "chatbench", subject: .tools, kind: .io,

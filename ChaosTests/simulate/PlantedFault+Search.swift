@@ -441,6 +441,7 @@ extension PlantedFault {
             )
         case .leaverStaysListed:
             (.plan("everything"), Self.invariant, "a user lists only chats as a member")
+        case .textTraps: (.plan("checks"), Self.invariant, "no command traps when it is applied")
         case .onlyReplicasReport:
             (
                 .plan("wiped_group"), "OperatorIsTold",

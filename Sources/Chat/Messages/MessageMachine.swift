@@ -286,6 +286,11 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
+        if isPlanted(.textTraps) {
+            let bytes: [UInt8] = command.array
+            let hasText = bytes.indices.contains { bytes[$0...].starts(with: "accept 1".utf8) }
+            invariant(!hasText, "the planted fault traps on this text")
+        }
         let start = effects.count
         let plain = command.withUnsafeBytes { bytes in
             PlainPost(bytes).flatMap { carryOut($0, into: &effects) }

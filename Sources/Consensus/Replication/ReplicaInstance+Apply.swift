@@ -54,8 +54,10 @@ extension ReplicaInstance {
         _ entries: [LogEntry], into directives: inout [ReplicaDirective]
     ) {
         var (position, afterEnd) = (presentPosition(), resultOfEnd())
+        defer { CrashNote.clear() }
         for entry in entries {
             let index = entry.index
+            CrashNote.applying(index, of: group)
             invariant(index == applied.next, "\(group) applies \(index) after \(applied)")
             if entry.kind == .rules {
                 guard adoptRules(of: entry, into: &directives) else { return }

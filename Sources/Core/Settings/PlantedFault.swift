@@ -319,6 +319,12 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A chat stays in the chat list of a user who has left it.
     case leaverStaysListed
 
+    // MARK: An entry that traps
+
+    /// Applying a message traps if its text contains "accept 1", which the simulator's plan
+    /// `checks` sends too.
+    case textTraps
+
     // MARK: Reports to operators
 
     /// A voter that has lost its replica does not report that its group has no leader.

@@ -130,6 +130,7 @@ enum HelpTopics {
                 ("erasures apply", ["erasures.jsonl --accept-loss"]),
                 ("group recover", ["g100 --accept-loss"]),
                 ("storage scrub", ["n2"]),
+                ("log dump", ["state/n1 --group g100 --from 2"]),
             ]
         ),
         (

@@ -38,6 +38,7 @@ public struct Diagnosis {
         switch code {
         case .nodeSilent: survey.silent.map(silent)
         case .groupLost: lost
+        case .groupHalted: groups.compactMap(halted)
         case .groupLeaderless: leaderless
         case .badlyPlaced, .singlePoint: placements(code)
         case .replicaBehind: behind
@@ -314,6 +315,19 @@ public struct Diagnosis {
         }
     }
 
+    /// The problem of a group with halted replicas. It replaces `groupLeaderless`, whose advice
+    /// would not help.
+    private func halted(_ group: GroupSummary) -> Problem? {
+        guard let index = group.replicas.compactMap(\.haltedAt).min() else { return nil }
+        let nodes: [NodeID] = group.replicas.filter { $0.haltedAt != nil }.map(\.node).sorted()
+        var found = problem(
+            .groupHalted,
+            "\(group.group) is halted at index \(index.digits) on \(Self.names(nodes))", on: nil,
+            seconds: age(.groupLeaderless, in: [group.group]))
+        if group.leader == nil { found.means = consequence(of: [group]) + " Nothing is lost." }
+        return found
+    }
+
     /// The problems of groups that depend on one node, host or zone. There is one problem for each
     /// cause, which names the groups.
     private func placements(_ code: ProblemCode) -> [Problem] {
@@ -328,7 +342,7 @@ public struct Diagnosis {
     }
 
     private var leaderless: [Problem] {
-        let stopped = groups.filter { $0.leader == nil && !isLost($0) }
+        let stopped = groups.filter { $0.leader == nil && !isLost($0) && halted($0) == nil }
         guard !stopped.isEmpty else { return [] }
         let ids = stopped.map(\.group)
         // If all voters of a group are silent, none reports since when it has had no leader. The
@@ -552,7 +566,8 @@ extension ProblemCode {
     fileprivate var command: String? {
         switch self {
         case .replicaDamaged, .nodeNotReady: "clusterctl events --level warn"
-        case .groupLost, .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing:
+        case .groupLost, .groupHalted, .groupLeaderless, .nodeFenced, .replicaBehind,
+            .votersMissing:
             "clusterctl groups"
         case .nodeSilent, .badlyPlaced, .singlePoint: "clusterctl status"
         case .replicasDiffer: "clusterctl groups --digests"

@@ -2,6 +2,7 @@
 public enum ProblemCode: String, CaseIterable, Sendable {
     case nodeSilent = "node_silent"
     case groupLost = "group_lost"
+    case groupHalted = "group_halted"
     case groupLeaderless = "group_leaderless"
     case nodeFenced = "node_fenced"
     case replicaDamaged = "replica_damaged"
@@ -55,7 +56,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var severity: Severity {
         switch self {
         case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
-            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost:
+            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost,
+            .groupHalted:
             .critical
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow, .nodeOverloaded,
@@ -76,7 +78,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
             .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
-            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept:
+            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept,
+            .groupHalted:
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -99,6 +102,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A group depends on one node, host or zone, although another choice of voters would avoid that."
         case .singlePoint:
             "A group or the clients depend on one node, host or zone although the cluster has several, and no other choice of voters would help. It also appears if pods in Kubernetes do not know their zones."
+        case .groupHalted:
+            "A node was started with `--halt`, because an entry of a group crashes it."
         case .groupLeaderless: "A group has had no leader for 2 s."
         case .nodeFenced: "A node cannot confirm its registration."
         case .replicaDamaged:
@@ -178,6 +183,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .badlyPlaced: "If that node, host or zone fails, the groups lose their majority."
         case .singlePoint:
             "If that node, host or zone fails, the groups lose their majority, or no node serves clients."
+        case .groupHalted:
+            "The halted replicas take no part in their group. They have lost nothing."
         case .groupLeaderless: "The group takes no writes and answers no reads."
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:
@@ -252,6 +259,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .badlyPlaced:
             "Remove the obstacle that the message names. The controller then moves the voters by itself."
         case .singlePoint: "Do what the message says, or accept the risk."
+        case .groupHalted:
+            "Start the nodes with a corrected program and without `--halt`. If that takes too long,"
+                + " `clusterctl group recover` gives up the entry and all later ones. For g0, add"
+                + " `--recover-coordination` on one node instead."
         case .groupLeaderless:
             "Start a majority of its voters. If their disks are lost, use `clusterctl group"
                 + " recover`."

@@ -193,7 +193,8 @@ extension Feature {
     /// they may see the user's presence. Before, `offline` and delivery receipts told them.
     @inlinable public static var presenceInRequests: Self { Self(since: .eighth) }
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
-    /// got it, unless the cluster confined users to their chats.
+    /// got it, unless the cluster confined users to their chats. Also, only an admin inherits a
+    /// channel. Before, any member could, and then saw all others.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
     /// The reply to a command about a chat's roles, bans or settings says whether it has changed
     /// anything. Before, it did not, so the audit log recorded every such command as done.

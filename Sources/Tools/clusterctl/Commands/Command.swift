@@ -40,7 +40,7 @@ enum CommandTable {
         ZnodeListCommand.self, ZnodeGetCommand.self, ZnodeStatCommand.self,
         ZnodeWatchCommand.self, SessionsCommand.self,
         BackupCommand.self, BackupListCommand.self, RestoreCommand.self, ErasuresExportCommand.self,
-        ErasuresApplyCommand.self, ImportCommand.self,
+        ErasuresApplyCommand.self, ImportCommand.self, LogDumpCommand.self,
         ConfigCheckCommand.self, ConfigShowCommand.self, SecretsCreateCommand.self,
         SecretsRotateCommand.self,
         ClusterCreateCommand.self, PlanCommand.self, CompletionsCommand.self, VersionCommand.self,

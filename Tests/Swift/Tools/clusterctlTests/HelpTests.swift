@@ -18,7 +18,7 @@ struct HelpTests {
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
         "node list", "node remove", "user list", "user devices", "import", "settings", "upgrade",
-        "set", "bundle", "bucket", "bucket on", "bucket off", "bucket check",
+        "set", "bundle", "bucket", "bucket on", "bucket off", "bucket check", "log", "log dump",
     ]
 
     @Test("every level has help that fits a terminal", arguments: levels)
