@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 
 from browser.check import Check
 from browser.cluster import Cluster
+from browser.frames import FrameFilter
 from browser.users import PASSWORD, User, unused_name
 from browser.waiting import wait_for
 
@@ -162,6 +163,39 @@ class Sessions(Check):
         other.button("Remove").click()
         self.expect_logged_out(tab)
         expect(tab.alert).to_contain_text("This device was logged out")
+
+    def refuse_token_with_an_unsent_message(self, device=None):
+        tab = self.log_in(self.anna, self.chat, device)
+        wait_for(lambda: bool(tab.stored("store.chats?.cursor")))
+        self.set_offline(tab, True)
+        tab.write("Kept")
+        self.cluster.control("user", "revoke", self.anna.name).check_returncode()
+        self.set_offline(tab, False)
+        expect(tab.button("Log in")).to_be_visible()
+        kinds = "Object.keys(store).map((key) => key.split('/')[0])"
+        wait_for(lambda: tab.stored(kinds), ["kept", "outbox"])
+        return tab
+
+    def test_an_unsent_message_outlasts_a_refused_token(self):
+        tab = self.refuse_token_with_an_unsent_message()
+        tab.submit_login(self.anna.name)
+        tab.row(self.chat).click()
+        self.expect_history(tab, ["Kept"])
+
+    def test_a_kept_message_waits_after_a_reset(self):
+        device = self.new_device()
+        frames = FrameFilter(device)
+        tab = self.refuse_token_with_an_unsent_message(device)
+        frames.incoming = lambda frame: {**frame, "reset": True} if "done" in frame else frame
+        tab.submit_login(self.anna.name)
+        errors = "Object.values(store).map((value) => value?.error?.code).filter(Boolean)"
+        wait_for(lambda: tab.stored(errors), ["version_conflict"])
+
+    def test_another_users_login_erases_kept_messages(self):
+        tab = self.refuse_token_with_an_unsent_message()
+        tab.submit_login(self.mara.name)
+        wait_for(lambda: tab.stored("store.account?.user"), self.mara.id)
+        self.assertNotIn("Kept", tab.stored("JSON.stringify(store)"))
 
     def test_a_deleted_database_without_the_cookie_ends_the_login(self):
         tab = self.log_in(self.anna, self.chat)

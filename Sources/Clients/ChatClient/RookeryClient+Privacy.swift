@@ -103,6 +103,6 @@ extension RookeryClient {
     /// Like `deleteAccount(password:)`, but `proof` can also have the code of a second factor.
     public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
         try await perform(.deleteOwnUser, body: proof.encoded())
-        end(.loggedOut)
+        endAndErase()
     }
 }

@@ -13,7 +13,10 @@ extension RookeryClient {
     func start() async throws(ChatClientFailure) {
         // Messages may have expired while no client ran.
         saveCache()
-        guard !token.isEmpty else { return scheduleRefresh(after: .zero) }
+        guard !token.isEmpty else {
+            holdUnsentOfEndedLogIn()
+            return scheduleRefresh(after: .zero)
+        }
         do {
             try await checkFolderAfterLogIn()
         } catch {

@@ -69,6 +69,8 @@ public actor RookeryClient {
     /// The files for offline use, in `ClientOptions.folder`. Without a folder, `outbox` and `cache`
     /// stay empty.
     let folder: UserFolder?
+    /// Set until the client has judged the unsent messages that an ended log-in has left.
+    var endedLogIn: EndedLogIn?
     /// The unsent messages in the folder.
     var outbox: UnsentQueue
     /// The list of chats in the folder, and their newest messages.
@@ -101,6 +103,7 @@ public actor RookeryClient {
         }
         self.folder = folder
         outbox = UnsentQueue(folder?.load(UnsentMessage.self) ?? [])
+        endedLogIn = folder?.load(EndedLogIn.self).first
         cache = ChatCache(
             folder?.load(StoredList.self).first, folder?.load(StoredHistory.self) ?? [])
         if let login { device = login.device }

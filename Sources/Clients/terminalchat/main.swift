@@ -45,15 +45,14 @@ do {
     let client = try await logIn(arguments[2], password: password, options)
     guard let partner = try await client.findUser(name) else { fail("there is no user \(name)") }
     let chat = try await client.openChat(with: partner.user)
+    let own = RenewedLogIn(client, name: arguments[2], password: password, options)
     // Print from a detached task, because `readLine` blocks the main actor.
     let reader = Task.detached {
-        do { try await follow(chat, of: client, partner: name) } catch {
-            if !Task.isCancelled { fail(error) }
-        }
+        await own.run { try await follow(chat, of: $0, partner: name) }
     }
     while let text = readLine() {
-        if !text.isEmpty { try await client.send(text, to: chat) }
+        if !text.isEmpty { try await own.client.send(text, to: chat) }
     }
     reader.cancel()
-    try await client.logOut()
+    try await own.client.logOut()
 } catch { fail(error) }

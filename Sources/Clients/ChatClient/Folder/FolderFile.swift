@@ -29,3 +29,23 @@ extension StoredClock {
         offsetMilliseconds = min(max(try reader.read(Int64.self), -bound), bound)
     }
 }
+
+/// Says that the folder's unsent messages are left from a log-in whose token was refused.
+struct EndedLogIn: FolderFile {
+    static let kind = UserFolder.Kind.ended
+    let name = "log-in"
+    /// The cursor of the erased list of chats. It shows at the next log-in whether the cluster has
+    /// lost data since.
+    let cursor: Bytes?
+
+    func encode(into writer: inout ByteWriter) {
+        writer.writeOptional(cursor) { $0.writeCounted($1) }
+    }
+}
+
+extension EndedLogIn {
+    init(from reader: inout ByteReader) throws {
+        let hasCursor: Bool = try reader.readBool()
+        cursor = try hasCursor ? .some(reader.readCounted()) : .none
+    }
+}

@@ -89,18 +89,30 @@ extension RookeryClient {
         return failure
     }
 
-    /// Saves the files for the last time, or erases them if the user is logged out. Call it when
-    /// the client has ended.
+    /// Saves the files for the last time. If the log-in has ended, it erases all but the unsent
+    /// messages, which exist nowhere else. Call it when the client has ended.
     func closeFolder() {
         saveTimer?.task.cancel()
         updateLoop?.cancel()
         update?.cancel()
-        if ending == .loggedOut {
-            folder?.erase()
-            (cache, outbox) = (ChatCache(), UnsentQueue([]))
-        } else {
+        guard ending == .loggedOut else {
             saveCache()
+            return
         }
+        if outbox.count == 0 {
+            folder?.erase()
+        } else {
+            folder?.eraseAllButUnsent(endedLogIn ?? EndedLogIn(cursor: cache.list.cursor))
+        }
+        cache = ChatCache()
+    }
+
+    /// Ends the client at the user's own wish, and erases the unsent messages too.
+    func endAndErase() {
+        end(.loggedOut)
+        guard ending == .loggedOut else { return }
+        folder?.erase()
+        outbox = UnsentQueue([])
     }
 
     private func scheduleSave(inMilliseconds wanted: Int64) {

@@ -30,14 +30,34 @@ extension RookeryClient {
     /// stored cursor. A cluster answers another cluster's cursor with `reset`, which means that all
     /// stored data is void. Unsent messages then wait until the app calls `retry` or `discard`.
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
-        guard let cursor = cache.list.cursor else { return }
+        folder?.eraseEndedLogInsOfOthers()
+        guard let cursor = endedLogIn?.cursor ?? cache.list.cursor else {
+            return holdUnsentOfEndedLogIn()
+        }
         let page = try await changedChats(since: cursor)
-        guard page.isReset else { return }
-        let reason = "the message is from an earlier log-in, and may be meant for another cluster"
-        refuseUnsent(with: ErrorReport(.versionConflict, reason))
+        if let ending { throw ending }
+        guard page.isReset else { return forgetEndedLogIn() }
+        holdUnsent()
         cache.beginFetch()
         cache.receive(page)
         saveCache()
+    }
+
+    /// For a client that cannot ask whether the cluster has lost data since the log-in ended.
+    func holdUnsentOfEndedLogIn() {
+        if endedLogIn != nil { holdUnsent() }
+    }
+
+    private func holdUnsent() {
+        let reason = "the message is from an earlier log-in, and may be meant for another cluster"
+        refuseUnsent(with: ErrorReport(.versionConflict, reason))
+        forgetEndedLogIn()
+    }
+
+    private func forgetEndedLogIn() {
+        guard let ended = endedLogIn else { return }
+        endedLogIn = nil
+        folder?.reporting { try folder?.remove(ended.name, .ended) }
     }
 
     /// Fetches what `cache` lacks from the cluster, in the background, while the client is

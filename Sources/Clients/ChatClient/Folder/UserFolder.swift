@@ -11,11 +11,11 @@
 ///
 ///     version (1 byte) | user (8) | content | CRC-32C of all before (4)
 struct UserFolder {
-    /// What a file holds: an unsent message, a chat's newest messages, the list of chats, or the
-    /// offset of the cluster's clock. It is the extension of the file's name. Files with other
-    /// names are left alone.
+    /// What a file holds: an unsent message, a chat's newest messages, the list of chats, the
+    /// offset of the cluster's clock, or the record of an ended log-in. It is the extension of the
+    /// file's name. Files with other names are left alone.
     enum Kind: String {
-        case unsent, history, list, clock
+        case unsent, history, list, clock, ended
     }
 
     private enum ReadFailure: Error {
@@ -30,6 +30,7 @@ struct UserFolder {
     /// Foundation writes to a file with such a name, and then renames it.
     private static let temporaryPrefix = ".dat.nosync"
 
+    private let parent: String
     private let path: String
     private let user: UserID
     /// The names of the files that the folder had when the client started.
@@ -48,6 +49,7 @@ struct UserFolder {
         } catch {
             throw .invalid("cannot list the folder \(path): \(Self.reason(of: error))")
         }
+        self.parent = parent
         self.path = path
         self.user = user
         report = { options.reportFolderProblem?($0) }
@@ -107,6 +109,33 @@ struct UserFolder {
     }
 
     func erase() { reporting { try Self.remove(at: path) } }
+
+    /// Erases all files but the unsent messages, which then wait for the user's next log-in.
+    func eraseAllButUnsent(_ ended: EndedLogIn) {
+        reporting { try write(ended) }
+        let kept: [String] = [Kind.unsent, Kind.ended].map { ".\($0.rawValue)" }
+        reporting {
+            for name in try FileManager.default.contentsOfDirectory(atPath: path)
+            where !kept.contains(where: { name.hasSuffix($0) }) {
+                reporting { try Self.remove(at: "\(path)/\(name)") }
+            }
+        }
+    }
+
+    /// Erases the unsent messages that the ended log-ins of other users have left. The files of
+    /// users who are still logged in stay.
+    func eraseEndedLogInsOfOthers() {
+        let marker: String = "\(EndedLogIn(cursor: nil).name).\(Kind.ended.rawValue)"
+        reporting {
+            for name in try FileManager.default.contentsOfDirectory(atPath: parent) {
+                let other: String = "\(parent)/\(name)"
+                guard name.hasPrefix("rookery-"), other != path,
+                    FileManager.default.fileExists(atPath: "\(other)/\(marker)")
+                else { continue }
+                reporting { try Self.remove(at: other) }
+            }
+        }
+    }
 
     /// Runs background work, and reports its failure to the app, since no caller would get it.
     func reporting(_ work: () throws -> Void) {

@@ -344,7 +344,7 @@ class Client {
    * connection, and the tokens stay valid until another device removes this one.
    */
   async logOut({ locally = false } = {}) {
-    if (this.#erasure) await this.#erasure;
+    if (this.#erasure) await this.#erasure.then(() => this.#eraseKept());
     else if (locally) await this.#end();
     else await this.#end("/v1/sessions/current");
   }
@@ -404,8 +404,22 @@ class Client {
     await erased;
   }
 
+  /** Deletes the unsent messages that an ended log-in has left, unless a new one has them. */
+  async #eraseKept() {
+    const store = await openStore(this.#context.store.name);
+    try {
+      const [kept, account] = await Promise.all([store.get("kept"), store.get("account")]);
+      if (kept?.user === this.user && !account) await store.clear();
+    } finally {
+      store.close();
+    }
+  }
+
   async #erase(reason) {
-    const cleared = this.#context.store.clear();
+    const { store } = this.#context;
+    // A refused token must not cost what the user has written.
+    const isRefused = reason === "revoked" || reason === "disabled";
+    const cleared = isRefused ? store.keepUnsent() : store.clear();
     this.#disconnect();
     try {
       await cleared;

@@ -197,9 +197,36 @@ struct FolderTests {
             try await cluster.control("restore", cluster.folder + "/backup")
             try await cluster.start()
             try await scene.restart(isOffline: false)
-            #expect(try await scene.arrivedTexts() == ["Lasting", "Waiting"])
-            try await scene.anna.updateFolder()
+            #expect(try await failure { try await scene.anna.messages().take(1) } == .loggedOut)
             #expect(try !scene.device.stores("Lost "))
+
+            let anna = cluster.keep(try await scene.device.register("anna"))
+            let kept: [UnsentMessage] = await anna.unsent()
+            #expect(kept.map(\.refusal?.code) == [.versionConflict])
+            for message in kept { try await anna.retry(message) }
+            try await anna.wait { await $0.unsent().isEmpty }
+            #expect(try await anna.history(of: chat).map(\.text) == ["Lasting", "Waiting"])
+        }
+    }
+
+    @Test(arguments: ["anna", "eva"])
+    func `a refused token keeps unsent messages for the same user`(next: String) async throws {
+        try await FolderScene.run { scene in
+            let (chat, device, cluster) = (scene.chat, scene.device, scene.cluster)
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            try await scene.anna.enqueue(OutgoingMessage("Waiting"), to: chat)
+            try await cluster.control("user", "revoke", "anna")
+            try await scene.restart(isOffline: false)
+            #expect(try await failure { try await scene.anna.messages().take(1) } == .loggedOut)
+            #expect(try device.stores("Waiting") && !device.stores("Walk"))
+
+            let client = cluster.keep(try await device.register(next))
+            try await client.wait { await $0.unsent().isEmpty }
+            await client.close()
+            let texts: [String] = try await scene.ben.history(of: chat).map(\.text)
+            #expect(texts == (next == "anna" ? ["Waiting"] : []))
+            if next == "eva" { #expect(try !device.stores("Waiting")) }
         }
     }
 

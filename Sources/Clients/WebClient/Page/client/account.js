@@ -67,8 +67,8 @@ export class Account {
       return;
     }
     const { gateway, ...login } = answer.value;
-    if (!earlier && !stored) await this.#store.clear();
-    else if (stored?.user !== login.user) await this.#store.recreate();
+    const isOwn = (stored ?? (await this.#store.get("kept")))?.user === login.user;
+    if (!isOwn) await (earlier || stored ? this.#store.recreate() : this.#store.clear());
     this.#state = { ...login, name, refreshedAt: Date.now() };
     await this.#store.put("account", this.#state);
     await this.rememberNodes([gateway?.url, ...(gateway?.others ?? [])]);
@@ -112,6 +112,7 @@ export class Account {
       await this.refresh();
       const own = await fetchJSON("GET", `${this.url}/v1/users/me`, { token: this.token });
       Object.assign(this.#state, { user: own.user, name: own.name });
+      await this.#eraseKeptOfOthers();
       await this.#store.put("account", this.#state);
     } catch (error) {
       // A refusal means that there is no log-in to continue.
@@ -142,6 +143,14 @@ export class Account {
     const { user } = await outlastingRateLimit(fetchOwn);
     this.#state = { user, token };
     this.hasKey = true;
+    await this.#eraseKeptOfOthers();
+  }
+
+  /** Another user's ended log-in may have left unsent messages. */
+  async #eraseKeptOfOthers() {
+    const kept = await this.#store.get("kept");
+    if (!kept || kept.user === this.user || (await this.#store.get("account"))) return;
+    await this.#store.clear();
   }
 
   /** @param {object} credentials */

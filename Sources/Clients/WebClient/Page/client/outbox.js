@@ -48,6 +48,8 @@ export class Outbox {
   /** Those in which the app encrypts a message again. Only its commits and proposals pass. */
   #staleChats = new Set();
   #isClosed = false;
+  /** Whether messages of an ended log-in may wait. None is sent before `#reviewKept`. */
+  #hasKept = false;
 
   constructor(context, attachments) {
     this.#files = new UnsentFiles(context, attachments);
@@ -60,7 +62,10 @@ export class Outbox {
   /** Catches up with the store, in which other tabs may have added and removed messages. */
   async restore() {
     const unmatched = new Map(this.#messages);
-    for (const message of await this.#context.store.list("outbox/")) {
+    const { store } = this.#context;
+    const [kept, messages] = await Promise.all([store.get("kept"), store.list("outbox/")]);
+    this.#hasKept = Boolean(kept);
+    for (const message of messages) {
       const isKnown = unmatched.delete(message.key) || this.#messages.has(message.key);
       if (!isKnown) this.#messages.set(message.key, message);
     }
@@ -166,6 +171,10 @@ export class Outbox {
     try {
       await afterPaint();
       while (link.isHolder && link.isOnline) {
+        if (this.#hasKept) {
+          await this.#reviewKept();
+          continue;
+        }
         const waiting = this.#queue(chat).filter(({ error, content }) => {
           return !error && (!this.#staleChats.has(chat) || isHandshake(content));
         });
@@ -182,6 +191,24 @@ export class Outbox {
     } finally {
       this.#busyChats.delete(chat);
     }
+  }
+
+  /**
+   * A log-in may have ended because the cluster has lost data, or is another one. Its messages
+   * could then reach the wrong chat, so they wait for `retry` if its cursor gets `reset`.
+   */
+  async #reviewKept() {
+    const { server, store } = this.#context;
+    const kept = await store.get("kept");
+    const sync = { op: "sync", cursor: kept?.cursor, limit: 1 };
+    if (kept && (!kept.cursor || (await server.request(sync)).reset)) {
+      const message = "the cluster has lost data since the message was written";
+      const error = new RookeryError({ code: "version_conflict", retry: "no", message });
+      const held = this.#queue().filter((one) => kept.keys.includes(one.key) && !one.error);
+      await Promise.all(held.map((one) => this.#fail(one, error)));
+    }
+    await store.delete("kept");
+    this.#hasKept = false;
   }
 
   /** Ends with the session, since the next one may be on another node or in another tab. */

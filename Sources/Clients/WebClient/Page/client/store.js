@@ -110,6 +110,26 @@ class DatabaseStore {
     });
   }
 
+  /**
+   * Deletes all but the unsent messages and their files. The value `kept` then says whose they are,
+   * and has the last cursor of the chat list. Each tab may call this.
+   */
+  keepUnsent() {
+    return this.#write((values) => {
+      const chats = values.get("chats");
+      const unsent = values.getAllKeys(IDBKeyRange.bound("outbox/", "outbox/\uffff"));
+      this.#track(values.get("kept")).onsuccess = ({ target }) => {
+        const keys = unsent.result;
+        if (keys.length === 0) return values.clear();
+        values.delete(IDBKeyRange.upperBound("file/"));
+        values.delete(IDBKeyRange.bound("file/\uffff", "outbox/"));
+        values.delete(IDBKeyRange.lowerBound("outbox/\uffff"));
+        const { cursor } = target.result ?? chats.result ?? {};
+        return values.put({ user: this.user, cursor, keys }, "kept");
+      };
+    });
+  }
+
   /** A closed store ignores all calls, so that late work leaves no data after a log-out. */
   close() {
     this.#isOpen = false;
@@ -217,6 +237,11 @@ class MemoryStore {
   }
 
   recreate() {
+    return this.clear();
+  }
+
+  /** No later client could read them. */
+  keepUnsent() {
     return this.clear();
   }
 
