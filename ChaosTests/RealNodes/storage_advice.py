@@ -283,6 +283,8 @@ class Replicas(Drill):
             ).returncode:
                 break
             time.sleep(POLL_SECONDS)
+        cluster.order("status", "--wait", 90)
+        cluster.anna = cluster.log_in("anna")
         self.expect_green()
 
     def restart_third_node(self, *options: str) -> str:

@@ -331,6 +331,8 @@ extension PlantedFault {
             )
         case .voidedSocketsStayOpen:
             (.plan("going_back"), "VoidTokensAreRefused", "token void closes all sockets")
+        case .lossKeepsTokens:
+            (.plan("declared_losses"), "LossRevivesNoToken", "a declared loss ends all tokens")
         case .endedGroupAnswersRead:
             (.plan("splits"), "EndedGroupsRefuse", "a group answers no read after its end")
         case .successorBegunTwice:

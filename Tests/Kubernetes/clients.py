@@ -18,6 +18,7 @@ class Clients:
     def __init__(self, addresses, names=("anna", "ben")):
         """`addresses` returns those of the ready pods, or that of their Service."""
         self.addresses = addresses
+        self.names = names
         self.acknowledged = []
         # With all its retries.
         self.longest_send_seconds = 0.0
@@ -63,6 +64,11 @@ class Clients:
         account = {"name": name, "password": PASSWORD}
         self.call(None, "POST", "/v1/users", account)
         return self.call(None, "POST", "/v1/sessions", account)
+
+    def log_in_again(self) -> None:
+        """A restore has ended the tokens."""
+        accounts = [{"name": name, "password": PASSWORD} for name in self.names]
+        self.sessions = [self.call(None, "POST", "/v1/sessions", one) for one in accounts]
 
     def chat(self, session):
         for chat in itertools.cycle(self.chats):

@@ -182,7 +182,7 @@ class Backup(unittest.TestCase):
         self.assertGreater(int(anna["device"]), int(self.lost["device"]))
         self.assertGreater(int(chat), int(self.lost_chat))
         for path in ["/v1/users/me", f"/v1/chats/{chat}/messages"]:
-            self.assertEqual(new.call(self.lost, "GET", path)[0], 404)
+            self.assertEqual(new.call(self.lost, "GET", path)[0], 401)
         return cleo, chat
 
     def test_the_states_fit_together_at_the_first_capture(self):

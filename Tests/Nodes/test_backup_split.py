@@ -137,6 +137,8 @@ class Split(unittest.TestCase):
         for other in blocked:
             refusal = new.call(sessions[other["user"]], "POST", "/v1/chats", to_anna)[1]
             self.assertEqual(refusal.get("code"), "not_allowed")
+        self.assertEqual(new.call(key, "GET", "/v1/users/me")[0], 401)
+        self.control(new, "key", "confirm", "shop")
         self.assertEqual(new.do(key, "GET", "/v1/users/me")["name"], "shop")
         minted = json.loads(self.control(new, "token", "issue", "finn", "--json"))
         self.assertEqual(new.do(minted, "GET", "/v1/users/me")["name"], "finn")

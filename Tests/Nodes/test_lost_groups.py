@@ -116,8 +116,10 @@ class LostGroups(unittest.TestCase):
         self.assertIn("2 series", choice)
         series = re.findall(r"s3://backups/\S+", choice)[-1]
         self.assertIn("erasures apply", self.recover("100", "--backup", series))
-        self.assertIn("token void", self.recover("1", "--backup", damaged))
+        self.assertIn("key confirm", self.recover("1", "--backup", damaged))
         self.await_voters(1, 100)
+        self.assertEqual(cluster.call(self.anna, "GET", "/v1/users/me")[0], 401)
+        self.anna = cluster.log_in("anna")
         self.assertEqual([cluster.entries(self.anna, chat) for chat in self.chats], entries)
         self.assertEqual(self.files().get(self.attachment), (200, self.picture))
         self.assertTrue(self.is_reset(cursor))
@@ -161,6 +163,7 @@ class LostGroups(unittest.TestCase):
             self.recover(group, "--backup", self.folder)
         self.recover("2001", "--empty")
         self.await_voters(100000, 100001, 2000, 2001)
+        self.anna, self.ben = cluster.log_in("anna"), cluster.log_in("ben")
         for chat, before in entries.items():
             for _ in attempts(f"the members of chat {chat}"):
                 if cluster.call(self.ben, "GET", f"/v1/chats/{chat}/messages")[0] == 200:

@@ -104,6 +104,7 @@ class Rollbacks(unittest.TestCase):
             if result.returncode == 0:
                 break
         cluster.order("status", "--wait", 60)
+        self.anna = cluster.log_in("anna")
         self.assertEqual(cluster.texts(self.anna, self.chat), ["before", "after"])
         self.assertEqual(cluster.log().count("[storage.detected_rollback]"), 2)
         self.say_to_all("recovered")

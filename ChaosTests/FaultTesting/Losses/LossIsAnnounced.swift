@@ -8,7 +8,7 @@ import Base
 ///   there. Each chat is a prefix of what it was, apart from entries that the cluster adds to match
 ///   the chat's members and settings.
 /// - No id of a user, a device or a chat is given twice.
-/// - An old token opens its own account or none, and none after `token void`.
+/// - An old token opens its own account or none, and none after a loss of all membership groups.
 /// - An old cursor gets `reset`, and everybody can write again.
 struct LossIsAnnounced {
     private static let name = "LossIsAnnounced"

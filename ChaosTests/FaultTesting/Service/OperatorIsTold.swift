@@ -22,7 +22,7 @@ public enum OperatorIsTold {
     private static let lasting = [
         "disk_slow", "clients_refused", "disk_full_soon", "memory_full_soon", "hook_parked",
         "backup_old", "certificate_ends", "versions_mixed", "node_notice", "purge_waits",
-        "other_cluster", "single_point", "check_failing", "upgrade_unfinished",
+        "other_cluster", "single_point", "check_failing", "upgrade_unfinished", "key_suspended",
     ]
 
     /// The problems of a listing that a healed cluster must not have.

@@ -62,8 +62,10 @@ struct Community {
     /// Reads everything back. Then it tries the old cursor, registers new users to see which ids
     /// they get, and tries the old tokens.
     ///
-    /// - Parameter kept: all that was acknowledged before this time must have survived.
-    mutating func examine(keptBefore kept: WorldTime) throws(ChaosFailure) {
+    /// - Parameters:
+    ///   - kept: all that was acknowledged before this time must have survived.
+    ///   - endsAllTokens: whether the loss has hit all membership groups.
+    mutating func examine(keptBefore kept: WorldTime, endsAllTokens: Bool) throws(ChaosFailure) {
         try logIn()
         for chat in chats { _ = try witness.read(chat, as: owner) }
         try readWorkload(files: run.history.files(sentBefore: kept))
@@ -74,11 +76,7 @@ struct Community {
         for _ in people {
             _ = try witness.createChat(of: owner, with: [try witness.register()])
         }
-        try tryTokens(areVoided: false)
-    }
-
-    func tryTokens(areVoided: Bool) throws(ChaosFailure) {
-        for person in people { try witness.tryToken(of: person, isVoided: areVoided) }
+        for person in people { try witness.tryToken(of: person, isVoided: endsAllTokens) }
     }
 
     /// Each user of the workload writes to a new chat and to its direct chats, and the owner to

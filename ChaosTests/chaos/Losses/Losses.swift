@@ -118,10 +118,7 @@ final class Losses: RunPart {
         try run.require("restore", ["restore", backups.folder.path])
         try run.endLoss(loss, fault)
 
-        // Before `token void`: the manual promises that even then no token opens another account.
-        try community.examine(keptBefore: kept)
-        try run.require("token void", ["token", "void"])
-        try community.tryTokens(areVoided: true)
+        try community.examine(keptBefore: kept, endsAllTokens: true)
         try erasures.applyList(after: kept)
         try community.writeAgain(keptBefore: kept)
         return true

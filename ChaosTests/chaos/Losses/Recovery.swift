@@ -47,7 +47,8 @@ final class Recovery {
         try run.endLoss(loss, fault)
         fault.detail =
             "\(group) goes on from \(survivor), without \(PlanStep.Target.nodes(lost))"
-        try community.examine(keptBefore: kept)
+        let endsAllTokens: Bool = run.files.accounts.shares.allSatisfy { $0.group == group }
+        try community.examine(keptBefore: kept, endsAllTokens: endsAllTokens)
         try community.writeAgain(keptBefore: kept)
         return true
     }

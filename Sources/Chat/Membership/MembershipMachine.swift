@@ -86,6 +86,9 @@ public struct MembershipMachine: ReplicatedMachine {
     /// work for which the caller must wait.
     var context = CallContext()
     var consequences: [Consequence] = []
+    /// The effects of `follow`, which the next command returns. They only wake the leader's sender
+    /// of cross-partition commands, so snapshots leave them out.
+    var effectsOfRules: [MembershipEffect] = []
     /// During an import, the time that the present command gives to all its changes.
     private(set) var importTime: WallTime?
     /// The devices that this command has added or removed, with the index of their user.
@@ -157,6 +160,10 @@ public struct MembershipMachine: ReplicatedMachine {
         limits = position.rules.limits
         format = position.rules.format
         upgradeIfDue(into: &effects)
+        if !effectsOfRules.isEmpty {
+            effects += effectsOfRules
+            effectsOfRules = []
+        }
         let decoded: MembershipCommand
         do throws(DecodeFailure) {
             decoded = try MembershipCommand(decoding: command)

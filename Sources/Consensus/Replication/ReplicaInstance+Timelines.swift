@@ -34,6 +34,9 @@ extension ReplicaInstance {
     ) {
         guard appliedTerm == term, !isBeginningTimeline, var next = newerRules ?? loggedRules
         else { return }
+        // A backup may have older rules than the new cluster. A timeline under those rules would
+        // not end the backup's tokens, so wait until the tables name the cluster's rules.
+        guard wantedRules != nil || next.timelines.restoredAt == nil else { return }
         next.timelines.begin(timeline(after: next.timelines, at: clock.time))
         propose(next, at: now, into: &directives)
     }

@@ -27,8 +27,8 @@ public struct TimelineID: Identifier, ByteCodable {
 /// off these repairs:
 ///
 /// - A membership group moves its ids and the numbers of its cross-partition commands far ahead,
-///   and drops its one-time MLS key packages, which it may have given out already. Tokens stay
-///   valid, even those whose revocation was lost.
+///   and drops its one-time MLS key packages, which it may have given out already. It also ends its
+///   tokens and suspends its server keys, because their revocation may be lost.
 /// - A cursor names its timeline. A client with a cursor of another one is told to read its chats
 ///   again. Unlike ids, `seq` does not jump: new messages get the numbers of lost ones.
 /// - `ChatReconciler` compares the groups and repairs their differences. The membership group

@@ -83,6 +83,9 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case chatsNotReconciled
     /// Sockets stay open after `token void` has made their tokens invalid.
     case voidedSocketsStayOpen
+    /// A restore or a recovery keeps the token epoch, so a token whose revocation it has lost works
+    /// again.
+    case lossKeepsTokens
     case backupLacksNewestRun
     /// A backup replaces an older one although it does not continue that backup's history.
     case otherTimelineOverwritten

@@ -65,7 +65,7 @@ extension NodeInstance {
             }
         case .eraBegan(let group):
             revocations.groupRecovered(group)
-            gateway.call { gateway, _ in gateway.eraBegan(in: group) }
+            forgetRevocationIndexes(of: group, at: moment)
         case .recovered(let group):
             revocations.streamInterrupted(of: group)
             gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
@@ -100,10 +100,17 @@ extension NodeInstance {
     /// Tells the gateway whether to reject all clients, and which partitions of accounts it must
     /// not serve yet, because this node has not read their revoked tokens.
     mutating func fenceGateway(at moment: Moment) {
-        let (isFenced, unread) = (!acceptsClients, revocations.unread)
+        let isFenced: Bool = !acceptsClients
+        let unread: [PartitionRange] = revocations.unread + revocations.awaitingEpoch
         if !isFenced { hasServed = true }
         gateway.call { $0.setFenced(isFenced, at: moment, into: &$1) }
         gateway.call { $0.awaitRevocations(of: unread, at: moment, into: &$1) }
+    }
+
+    /// The group was recovered. Its users wait until this node has read its list again.
+    private mutating func forgetRevocationIndexes(of group: ReplicaGroupID, at moment: Moment) {
+        gateway.call { gateway, _ in gateway.eraBegan(in: group) }
+        if GroupNumbers.storesAccounts(group) { fenceGateway(at: moment) }
     }
 
     mutating func revocationsTimeDidAdvance(at moment: Moment) {
@@ -120,6 +127,8 @@ extension NodeInstance {
             case .revoke(let list): gateway.call { $0.revoke(list, at: moment, into: &$1) }
             case .confirm(let epoch, let range):
                 gateway.call { $0.revocationsRead(of: range, in: epoch, at: moment, into: &$1) }
+                fenceGateway(at: moment)
+            case .forgetIndexes(let group): forgetRevocationIndexes(of: group, at: moment)
             case .serve: fenceGateway(at: moment)
             case .acknowledge(let index, let group, let isPeriodic):
                 acknowledge(index, to: group, isPeriodic: isPeriodic)
@@ -137,11 +146,29 @@ extension NodeInstance {
     private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID, isPeriodic: Bool)
     {
         guard let leader = router.leader(of: group) else { return }
-        if leader == plan.node { return revocations.acknowledged(index, of: group, by: leader) }
+        let epoch: TokenEpoch? = revocations.epoch(of: group)
+        if leader == plan.node { return countAcknowledgement(index, epoch, of: group, by: leader) }
+        var writer = ByteWriter()
+        writer.write(index)
+        if let epoch, tables.format.has(.endedCredentials) { writer.write(epoch) }
         let isLarge = peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum
         peers.sendBulk(
-            .revocationsKnown, index.encoded(), of: group, to: leader,
+            .revocationsKnown, writer.take(), of: group, to: leader,
             isDeferrable: isPeriodic && isLarge)
+    }
+
+    /// Takes a node's acknowledgement of the revocations up to `index`. It does not count if it may
+    /// come from before a recovery, whose log indexes mean other entries.
+    ///
+    /// - Parameter epoch: the token epoch in which that node accepts tokens. Nil if it accepts
+    ///   none, or if the cluster's format has no such field.
+    mutating func countAcknowledgement(
+        _ index: LogIndex, _ epoch: TokenEpoch?, of group: ReplicaGroupID, by node: NodeID
+    ) {
+        guard index <= replicas.lastIndex(of: group),
+            epoch == nil || epoch == replicas.tokenEpoch(of: group)
+        else { return }
+        revocations.acknowledged(index, of: group, by: node)
     }
 
     /// A call that revokes tokens waits until all nodes that are registered as running know of the

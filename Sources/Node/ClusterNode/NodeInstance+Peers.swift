@@ -173,10 +173,12 @@ extension NodeInstance {
         case .subscribe, .delivery, .streamEnd:
             try delivery.receive(section, from: node, replicas: replicas, at: moment.monotonic)
         case .revocationsKnown:
-            let index: LogIndex = try LogIndex(decoding: section.body)
-            // A higher index comes from before a recovery, which has lost those entries.
-            guard index <= replicas.lastIndex(of: group) else { return }
-            revocations.acknowledged(index, of: group, by: node)
+            var reader = ByteReader(section.body)
+            let index: LogIndex = try LogIndex(from: &reader)
+            var epoch: TokenEpoch?
+            if !reader.isAtEnd { epoch = try TokenEpoch(from: &reader) }
+            try reader.expectEnd()
+            countAcknowledgement(index, epoch, of: group, by: node)
         case .connectedUsers:
             let message = try ConnectedUsersMessage(decoding: section.body)
             gateway.call { $0.receive(message, from: node, at: moment, into: &$1) }

@@ -44,6 +44,16 @@ extension ReplicaSet {
         withMembership(of: group) { $0.nextChange(of: chat) }
     }
 
+    /// The token epoch of a membership group, as this node's replica has it.
+    public func tokenEpoch(of group: ReplicaGroupID) -> TokenEpoch? {
+        withMembership(of: group) { $0.tokenEpoch }
+    }
+
+    /// The name of the bot of each suspended server key; empty for a message group.
+    public func botsOfSuspendedKeys(in group: ReplicaGroupID) -> [String] {
+        withMembership(of: group) { $0.botsOfSuspendedKeys } ?? []
+    }
+
     // MARK: Coordination
 
     /// Whether this node has a replica of the coordination group.

@@ -70,6 +70,7 @@ enum HelpTopics {
             [
                 ("key create", ["shop --may read,write"]),
                 ("key list", [""]),
+                ("key confirm", ["shop"]),
                 ("key revoke", ["shop"]),
                 ("token issue", ["anna --device monitor"]),
                 ("user create", ["anna --display-name 'Anna Berg'"]),

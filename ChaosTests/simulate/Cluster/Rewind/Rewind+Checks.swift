@@ -60,10 +60,23 @@ extension Rewind {
         if let chat = chats.first(where: old.chats.contains) {
             throw Violation("IdsAreGivenOnce", "\(chat) is given again")
         }
-        people += try checkTokens(of: old.people.dropFirst(hasOwner ? 1 : 0))
+        let former: ArraySlice<Person> = old.people.dropFirst(hasOwner ? 1 : 0)
+        let living: [Person] = try checkTokens(of: former)
+        people += living
+        try logInAgain(former.filter { one in !living.contains { $0.name == one.name } })
         if isAnyLost { try expectReset(of: old.cursor) }
         for chat in old.chats { try checkMembers(of: chat) }
         if cluster.plan.splitsAccounts { try checkAccounts(after: old) }
+    }
+
+    /// Logs in the people whose tokens the loss has ended, unless it has taken their accounts too.
+    private mutating func logInAgain(_ ended: [Person]) throws(Violation) {
+        for person in ended {
+            let response = try call(Request(.openSession, name: person.name))
+            guard response.status < 300 else { continue }
+            let session = try decode(response, SessionAnswer.init(decoding:))
+            people.append(Person(name: person.name, session: session))
+        }
     }
 
     /// A new cluster gives out the same ids again. This registers users until all old ids are in

@@ -56,6 +56,30 @@ public struct KeyRevocation: AdminShape {
     }
 }
 
+/// The body of `POST /admin/v1/keys/confirm`, which ends the suspension of a server key.
+public struct KeyConfirmation: AdminShape {
+    /// The name of the bot.
+    public var name: String
+    /// The id of the key. It may be nil if the bot has only one key.
+    public var key: DeviceID?
+
+    public init(name: String, key: DeviceID?) {
+        self.name = name
+        self.key = key
+    }
+
+    public func writeMembers(into json: inout JSONWriter) {
+        json.member("name", name)
+        json.member("key", ifAny: key?.digits)
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "confirmation")
+        name = try fields.botName()
+        key = try fields.namedIfAny("key")
+    }
+}
+
 /// A server key as operators see it.
 public struct KeyStatus: AdminShape {
     /// The id of the key, which is stored as a device of its bot.
@@ -66,6 +90,8 @@ public struct KeyStatus: AdminShape {
     public var user: UserID
     public var rights: [KeyRight]
     public var created: WallTime
+    /// Whether the key is refused until the operator confirms it.
+    public var isSuspended = false
     /// The key's secret text. Only the output of `clusterctl key create` has it.
     public var token: String?
 
@@ -83,6 +109,7 @@ public struct KeyStatus: AdminShape {
         json.member("user", named: user)
         json.member("may", texts: rights.map(\.jsonName))
         json.member("created", created.milliseconds)
+        if isSuspended { json.member("suspended", true) }
         json.member("token", ifAny: token)
     }
 
@@ -92,6 +119,7 @@ public struct KeyStatus: AdminShape {
             key: try fields.named("key"), name: try fields.text("name"),
             user: try fields.named("user"), rights: try fields.rights(),
             created: try fields.time("created"))
+        isSuspended = try fields.flagIfAny("suspended")
         token = try fields.textIfAny("token")
     }
 }

@@ -68,6 +68,7 @@ public struct Diagnosis {
         case .pushFailing, .mailFailing, .checkFailing: failingServices(code)
         case .bucketFailing: bucketFailures
         case .purgeWaits: waitingPurges
+        case .keySuspended: suspendedKeys
         case .diskSlow, .linkSlow: slowNodes(code)
         case .nodeOverloaded: overloads
         case .nodeFenced, .diskFullSoon, .memoryFullSoon, .clockOff, .certificateEnds,
@@ -514,6 +515,16 @@ public struct Diagnosis {
         Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
 
+    /// One problem for all bots. Each symptom has the name of one.
+    private var suspendedKeys: [Problem] {
+        let bots: [String] = Set(seen(.keySuspended).map(\.detail)).sorted()
+        guard !bots.isEmpty else { return [] }
+        let rest: Int = bots.count - Self.namesMaximum
+        let names: String = bots.prefix(Self.namesMaximum).joined(separator: ", ")
+        let more: String = rest > 0 ? " and \(rest) more" : ""
+        return [problem(.keySuspended, "server keys of \(names)\(more) are suspended")]
+    }
+
     /// How long the symptom has lasted. The longest report counts, because a node that has just
     /// started has seen only its end.
     private func age(
@@ -565,6 +576,7 @@ extension ProblemCode {
         case .restartBlocked: "clusterctl config check FILE"
         case .diskSlow, .nodeOverloaded, .memoryFullSoon, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
+        case .keySuspended: "clusterctl key list"
         case .versionsMixed, .upgradeUnfinished, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:
             "clusterctl events --level warn"

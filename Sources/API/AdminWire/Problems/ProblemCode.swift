@@ -33,6 +33,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case bucketFailing = "bucket_failing"
     case checkFailing = "check_failing"
     case clientsRefused = "clients_refused"
+    case keySuspended = "key_suspended"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
     case mailFailing = "mail_failing"
@@ -62,7 +63,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
             .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing,
-            .upgradeUnfinished:
+            .upgradeUnfinished, .keySuspended:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
@@ -76,7 +77,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
             .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
-            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept:
+            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept,
+            .keySuspended:
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -160,6 +162,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
         case .mailFailing:
             "The mail server is out of reach, or has refused a node's last mail in the last hour."
+        case .keySuspended:
+            "A restore or a recovery has suspended a server key, because it may have lost the key's revocation."
         case .purgeWaits:
             "A group's time has jumped by over a day, because most clocks did or the group got no commands for that long."
         case .nodeNotice:
@@ -230,6 +234,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .pushFailing: "Its notifications are late, and those that it rejects are lost."
         case .mailFailing:
             "Users get their codes and notices late, and never those that it rejects."
+        case .keySuspended:
+            "The key is refused, so the app's server or the bot that uses it does not work."
         case .purgeWaits: "Expired messages are hidden, but stay on the disks and in backups."
         case .nodeNotice:
             "The cluster works, but perhaps not as you expect. A node that waits serves no clients."
@@ -323,6 +329,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .mailFailing:
             "Check the section `mail`, its secret and the node's firewall."
                 + " Then try `clusterctl mail test`."
+        case .keySuspended:
+            "Run `clusterctl key confirm` for each key that is in use, and `clusterctl key revoke`"
+                + " for the others."
         case .purgeWaits:
             "If the clocks are wrong, set them right. Otherwise run `clusterctl storage purge"
                 + " --accept-time`."

@@ -198,6 +198,8 @@ public enum AdminRoutes {
     public static let createKey = AdminRoute<KeyCreation, KeyStatus>(.post, "/admin/v1/keys")
     public static let revokeKeys = AdminRoute<KeyRevocation, KeyRevocation>(
         .post, "/admin/v1/keys/revoke")
+    public static let confirmKey = AdminRoute<KeyConfirmation, KeyStatus>(
+        .post, "/admin/v1/keys/confirm")
     public static let reports = AdminRoute<PageQuery, ReportList>(
         .get, "/admin/v1/reports", for: .pagesWithReports)
     /// Marks a user's report of abuse as dealt with. It is safe to retry.
@@ -208,6 +210,7 @@ public enum AdminRoutes {
 
 // These types are the bodies of requests.
 extension BackupRequest: AdminInput {}
+extension KeyConfirmation: AdminInput {}
 extension KeyCreation: AdminInput {}
 extension KeyRevocation: AdminInput {}
 extension SettingsStatus.Setting: AdminInput {}

@@ -7,7 +7,7 @@ internal import MembershipWire
 struct AppState: Sendable {
     struct Key: Sendable {
         let hash: Bytes
-        let key: ServerKey
+        var key: ServerKey
     }
 
     /// This bit is set in the version byte of a snapshot that contains an `AppState`.

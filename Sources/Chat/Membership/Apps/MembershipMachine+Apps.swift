@@ -27,6 +27,7 @@ extension MembershipMachine {
         case .createKey(let name, let hash, let rights):
             return createKey(of: name, hash: hash, rights: rights)
         case .revokeKeys(let name, let key): return revokeKeys(of: name, key, into: &effects)
+        case .confirmKey(let name, let key): return confirmKey(of: name, key)
         case .report(let report):
             guard exists(report.from), exists(report.user) else {
                 return .refused(.notFound)

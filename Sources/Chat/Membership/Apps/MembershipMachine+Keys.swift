@@ -101,6 +101,25 @@ extension MembershipMachine {
         return revoke(index, into: &effects)
     }
 
+    /// Ends the suspension of one server key. If the bot has several keys, `id` must name one,
+    /// because another may be a leaked key whose revocation was lost.
+    mutating func confirmKey(of name: String, _ id: DeviceID?) -> MembershipReply {
+        guard let name = AccountName(name) else { return .refused(.notFound) }
+        if let owner = ownerElsewhere(of: UniqueKey(name)) {
+            return .partition(.referred(Referral(id: owner)))
+        }
+        guard let index = index(named: name) else { return .refused(.notFound) }
+        let bot: UserID = user(at: index)
+        let places: [Int] = apps.keys.indices.filter { place in
+            let key: ServerKey = apps.keys[place].key
+            return key.bot == bot && isValid(key) && (id == nil || id == key.id)
+        }
+        guard let place = places.first else { return .refused(.notFound) }
+        guard places.count == 1 else { return .refused(.invalidField("key")) }
+        apps.keys[place].key.isSuspended = false
+        return .app(.key(apps.keys[place].key))
+    }
+
     func key(with hash: Bytes, for user: UserID?) -> MembershipAnswer {
         guard let key = apps.keys.first(where: { $0.hash == hash })?.key, isValid(key) else {
             return answerElsewhere(UniqueKey(.serverKey, hash))

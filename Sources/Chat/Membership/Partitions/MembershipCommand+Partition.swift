@@ -34,7 +34,8 @@ extension MembershipCommand {
         case .account(let command):
             .inAccounts(min(command.user, command.change.friend ?? command.user))
         case .app(.editProfile(let user, _, _)), .app(.editData(let user, _)): .inAccounts(user)
-        case .app(.revokeKeys(let name, _)): Self.partition(ofName: name)
+        case .app(.revokeKeys(let name, _)), .app(.confirmKey(let name, _)):
+            Self.partition(ofName: name)
         case .app(.logIn), .app(.createUser), .app(.createKey): uniqueKey?.partition
         case .app(.createGroup), .app(.createDirect), .app(.createChat):
             uniqueKey?.partition ?? plainCreation?.partition

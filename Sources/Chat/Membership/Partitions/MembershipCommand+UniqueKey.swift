@@ -43,7 +43,9 @@ extension AppCommand {
         case .createGroup, .createDirect, .createChat:
             newChat?.external.map { UniqueKey(.externalChat, $0) }
         case .createKey(_, let hash, _): UniqueKey(.serverKey, hash)
-        case .editProfile, .revokeKeys, .report, .moveHook, .audit, .editData, .closeReport: nil
+        case .editProfile, .revokeKeys, .confirmKey, .report, .moveHook, .audit, .editData,
+            .closeReport:
+            nil
         }
     }
 }

@@ -82,9 +82,11 @@ extension MembershipMachine {
         case .users: return statements(ofUser: place)
         case .chats:
             let record = chats[place]
+            let host: UserID? = record.owner
             var found = record.members.map {
                 CrossPartitionCommand.list(
-                    record.chat, for: $0.user, peer: record.peer(of: $0.user), sender: nil)
+                    record.chat, for: $0.user, peer: record.peer(of: $0.user),
+                    sender: presumedSender(of: record, to: $0.user, host: host))
             }
             let external = apps.externalChats[record.chat]
             if !external.isEmpty {
@@ -101,6 +103,20 @@ extension MembershipMachine {
             pointers[key] = nil
             return []
         }
+    }
+
+    /// Who counts as asking a member whose account has lost the chat; nil if it is no chat request.
+    ///
+    /// Only the account knew whether its user had accepted the chat. So the chat returns as a chat
+    /// request, unless the user owns it. Otherwise a stranger's lost request would give that
+    /// stranger the user's profile and presence.
+    ///
+    /// - Parameter host: the chat's owner, if it has one.
+    private func presumedSender(of record: ChatRecord, to user: UserID, host: UserID?) -> UserID? {
+        guard format.has(.endedCredentials) else { return nil }
+        if let peer = record.peer(of: user) { return peer }
+        if let host { return host == user ? nil : host }
+        return record.members.first { $0.user != user }?.user
     }
 
     private func statements(ofUser index: Int) -> [CrossPartitionCommand] {

@@ -27,6 +27,7 @@ extension MembershipMachine {
         skipLostIDs(since: latest, at: timeline.time)
         // The lost log entries may have given out MLS key packages that must be used only once.
         dropOneTimeKeyPackages()
+        endCredentials(afterLossIn: timeline, under: rules.format)
     }
 
     mutating func carryOut(
@@ -35,15 +36,7 @@ extension MembershipMachine {
         guard let timeline = restores.timeline else { return .refused(.undecodable) }
         switch command {
         case .voidTokens:
-            beginTokenEpoch(in: timeline)
-            endAllPush()
-            for index in 0..<users.count where !apps.isBot(user(at: index)) {
-                users[index].devices.endListedLogIns()
-                guard format.has(.voidedKeyPackages), users[index].keyPackages != nil else {
-                    continue
-                }
-                users[index].keyPackages?.dropAll()
-            }
+            voidTokens(in: timeline, under: format)
             effects.append(.tokensVoided)
             return .revoked(at: applied.index)
         case .repair(let digests):
@@ -57,12 +50,6 @@ extension MembershipMachine {
             restores.agreements[group] = Restores.Agreement(own: timeline.id, other: other.id)
         }
         return .recorded
-    }
-
-    private mutating func beginTokenEpoch(in timeline: Timeline) {
-        var writer = ByteWriter()
-        writer.write(timeline, applied.index, applied.time)
-        restores.tokenEpoch = TokenEpoch(max(1, XXH64.hash(writer.take())))
     }
 
     /// Moves all ids beyond those that were lost.

@@ -20,6 +20,8 @@ public enum AppCommand: Hashable, Sendable {
     case createKey(name: String, hash: Bytes, rights: [KeyRight])
     /// Without a device id, it revokes all server keys of the bot.
     case revokeKeys(name: String, DeviceID?)
+    /// Ends the suspension of one server key. Without a device id, the bot must have only one key.
+    case confirmKey(name: String, DeviceID?)
     case report(Report)
     /// Records that the operator's server behind this hook has accepted all reports up to and
     /// including `through`.
@@ -41,7 +43,7 @@ public enum AppCommand: Hashable, Sendable {
         // A deletion frees the external id, so a late retry would create the user or chat again.
         case .createUser, .createGroup, .createDirect: false
         case .createChat(let chat): chat.external == nil && chat.plain.isRepeatable
-        case .logIn, .editProfile, .createKey, .revokeKeys, .editData: false
+        case .logIn, .editProfile, .createKey, .revokeKeys, .confirmKey, .editData: false
         }
     }
 }
@@ -79,6 +81,7 @@ extension AppCommand: ByteCodable {
         case .createChat(let chat): writer.write(tag: 170, chat)
         case .editData(let user, let data): writer.write(tag: 171, user, data)
         case .closeReport(let report): writer.write(tag: 210, report)
+        case .confirmKey(let name, let key): writer.write(tag: 220, name, key)
         }
     }
 
@@ -99,6 +102,7 @@ extension AppCommand: ByteCodable {
         case 170: self = .createChat(try reader.read())
         case 171: self = try reader.readCase(Self.editData)
         case 210: self = .closeReport(try reader.read())
+        case 220: self = try reader.readCase(Self.confirmKey)
         case let tag: throw reader.unknown("command of apps", tag: tag)
         }
     }

@@ -11,6 +11,9 @@ public struct ServerKey: Hashable, Sendable {
     /// Without duplicates, in the order of `KeyRight`.
     public var rights: [KeyRight]
     public var created: WallTime
+    /// Whether the key is refused until the operator confirms it. A restore or a recovery sets
+    /// this, because it may have lost the key's revocation.
+    public var isSuspended: Bool = false
 
     public init(id: DeviceID, bot: UserID, name: String, rights: [KeyRight], created: WallTime) {
         self.id = id
@@ -33,10 +36,16 @@ public enum KeySubject: UInt8, Hashable, Sendable, ByteCodable {
 
 extension ServerKey: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(id, bot, name, rights, created)
+        let suspended: Bool? = isSuspended ? true : nil
+        writer.write(id, bot)
+        writer.write(added: .suspendedKey, suspended, before: name)
+        writer.write(rights, created)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (id, bot, name, rights, created) = try reader.readFields()
+        (id, bot) = try reader.readFields()
+        let (suspended, text): (Bool?, String) = try reader.read(added: .suspendedKey)
+        (isSuspended, name) = (suspended == true, text)
+        (rights, created) = try reader.readFields()
     }
 }

@@ -1,6 +1,6 @@
 /// A number that the signature of each token covers, so that changing it invalidates all tokens.
 ///
-/// A new cluster begins with a random one, and `clusterctl token void` draws another. It is no
+/// A new cluster begins with a random one, and a loss or `token void` draws another. It is no
 /// secret.
 public struct TokenEpoch: Identifier, ByteCodable {
     public static let symbol = "v"

@@ -232,6 +232,10 @@ struct LogIns: Sendable {
         guard case .found(.app(.key(let key, let subject))) = answer else {
             throw ErrorReport(answer)
         }
+        guard !key.isSuspended else {
+            knownKeys[hash] = nil
+            throw .keySuspended
+        }
         guard revoked.hasList(of: key.bot) else { throw .listUnread }
         // A revocation of the key may have arrived before this answer. That revocation has closed
         // the key's sessions already, and would not close one that begins now.
@@ -246,6 +250,8 @@ extension ErrorReport {
     static let tokenRequired = ErrorReport(.unauthenticated, "valid token required")
     static let tokenExpired = ErrorReport(.tokenExpired, "the token has expired")
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
+    static let keySuspended = ErrorReport(
+        .unauthenticated, "the key is suspended until the operator confirms it")
     /// This node has not yet read the list of revocations of the user's membership group.
     static let listUnread = ErrorReport(
         .notReady, "the server has not read the list of revoked tokens yet", afterMilliseconds: 500)

@@ -13,7 +13,8 @@ extension AdminOperations {
     /// Server keys, reports and the audit log.
     public static let apps: [ServedRoute] = [
         .operation(ListKeys.self), .operation(CreateKey.self), .operation(RevokeKeys.self),
-        .operation(ListReports.self), .operation(CloseReport.self), .operation(ListAudit.self),
+        .operation(ConfirmKey.self), .operation(ListReports.self), .operation(CloseReport.self),
+        .operation(ListAudit.self),
     ]
 }
 
@@ -94,6 +95,35 @@ struct RevokeKeys: AdminOperation {
     }
 }
 
+struct ConfirmKey: AdminOperation {
+    static let route = AdminRoutes.confirmKey
+    let input: KeyConfirmation
+
+    var change: AuditedChange.Request? {
+        .key(name: input.name, action: input.key.map { "confirm --key \($0)" } ?? "confirm")
+    }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        guard node.format.has(.endedCredentials) else {
+            let message = "no key is suspended before the upgrade is finished"
+            return [.refuse(409, AdminError(code: "old_format", message: message))]
+        }
+        return [.ask(.decide(.app(.confirmKey(name: input.name, input.key))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
+        switch response {
+        case .membership(.app(.key(let key))): return [.audit, respond(KeyStatus(key))]
+        case .membership(.refused(.notFound)):
+            return [.refuse(404, AdminError(code: "not_found", message: "no such bot or key"))]
+        case .membership(.refused(.invalidField)):
+            let message = "the bot has several keys, and one may have leaked: name one with --key"
+            return [.refuse(400, AdminError(code: "invalid_field", message: message))]
+        default: return nil
+        }
+    }
+}
+
 struct ListReports: AdminOperation {
     static let route = AdminRoutes.reports
     let input: PageQuery
@@ -148,6 +178,7 @@ extension KeyStatus {
     fileprivate init(_ key: ServerKey) {
         self.init(
             key: key.id, name: key.name, user: key.bot, rights: key.rights, created: key.created)
+        isSuspended = key.isSuspended
     }
 }
 

@@ -29,6 +29,9 @@ public struct RevocationGuard: Sendable {
         /// an operator *voids* all tokens by changing it. The directive comes when the epoch has
         /// changed, and after a recovery.
         case confirm(TokenEpoch, PartitionRange)
+        /// A page has shown that the group may have been recovered. Make the gateway forget the log
+        /// indexes of its revocations, and serve none of the users in `awaitingEpoch`.
+        case forgetIndexes(ReplicaGroupID)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
         /// Tell the group's leader that this node has the revocations up to this index.
@@ -97,6 +100,18 @@ public struct RevocationGuard: Sendable {
     public var unread: [PartitionRange] {
         if isPlanted(.tokenAcceptedBeforeList), mayServe { return [] }
         return lists.values.filter { !$0.isRead }.map(\.share.partitions)
+    }
+
+    /// The partitions of recovered groups whose new token epoch this node has not read yet. It must
+    /// not serve their users either: it would accept ended tokens, and issue invalid ones.
+    public var awaitingEpoch: [PartitionRange] {
+        lists.values.filter { $0.isRead && $0.epoch == nil }.map(\.share.partitions)
+    }
+
+    /// The token epoch in which this node accepts the group's tokens; nil if it accepts none.
+    public func epoch(of group: ReplicaGroupID) -> TokenEpoch? {
+        guard let list = lists[group], list.isRead else { return nil }
+        return list.epoch
     }
 
     private mutating func add(_ list: RevocationList) {

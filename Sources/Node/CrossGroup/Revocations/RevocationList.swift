@@ -26,7 +26,9 @@ struct RevocationList: Sendable {
     /// A token epoch is a number that goes into each token's signature, so that changing it
     /// invalidates all tokens. This is the one that the gateway was last told; nil after a
     /// recovery.
-    private var epoch: TokenEpoch? = .first
+    private(set) var epoch: TokenEpoch? = .first
+    /// Whether the stream has announced a new token epoch, which then is no sign of a recovery.
+    private var expectsNewEpoch = false
     private var retryAt: Instant
     /// The log index that the stream has reached since it was last interrupted.
     private var streamed = LogIndex.zero
@@ -77,6 +79,13 @@ struct RevocationList: Sendable {
             retryAt = now + Self.retryDelay
             return
         }
+        // A recovery begins a token epoch, and this node may reach the new leader before the tables
+        // tell it of the recovery. The page then continues from an index of the lost history.
+        if let epoch, let own = self.epoch, epoch != own, !expectsNewEpoch, known > .zero {
+            groupRecovered()
+            directives.append(.forgetIndexes(share.group))
+            return beginRead(into: &directives)
+        }
         if !list.isEmpty { directives.append(.revoke(list)) }
         // A group that was recovered may continue from a lower log index.
         let isBehind = through < known
@@ -88,6 +97,7 @@ struct RevocationList: Sendable {
         if epoch != self.epoch { directives.append(.confirm(epoch, share.partitions)) }
         self.epoch = epoch
         guard !mustRead else { return beginRead(into: &directives) }
+        expectsNewEpoch = false
         known = max(known, streamed)
         directives.append(.acknowledge(known, share.group, isPeriodic: false))
         if !isRead {
@@ -106,7 +116,7 @@ struct RevocationList: Sendable {
     }
 
     /// All tokens were invalidated, so the new token epoch must be read.
-    mutating func tokensVoided() { mustRead = true }
+    mutating func tokensVoided() { (mustRead, expectsNewEpoch) = (true, true) }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
         (acknowledgeAt, isPeriodic) = (now, false)

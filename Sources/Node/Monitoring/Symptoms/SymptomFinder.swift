@@ -49,6 +49,7 @@ struct SymptomFinder {
         seen += stallSymptoms + historySymptoms + keptHistorySymptoms + restartSymptoms
         seen += bucketSymptoms + linkSymptoms
         seen += backupSymptoms + readings.findings + purgeSymptoms(replicas)
+        seen += keySymptoms(replicas)
         for (node, silence) in readings.silences {
             var symptom = Symptom(.nodeSilent, node: node)
             symptom.seconds = UInt32(clamping: silence.components.seconds)
@@ -92,6 +93,12 @@ struct SymptomFinder {
             let detail = "purges of expired messages wait: the time jumped from \(time.iso8601)"
             return Symptom(.purgeWaits, group: replica.group, detail: detail)
         }
+    }
+
+    /// A symptom for each bot that has a suspended server key in a group that this node leads.
+    private func keySymptoms(_ replicas: ReplicaSet) -> [Symptom] {
+        let bots: [String] = replicas.servedGroups.flatMap { replicas.botsOfSuspendedKeys(in: $0) }
+        return Set(bots).sorted().map { Symptom(.keySuspended, detail: $0) }
     }
 
     private var serviceSymptoms: [Symptom] {

@@ -31,6 +31,8 @@ struct GroupRecoverCommand: Command {
             group comes first: see "chatnode --help".
             Afterwards, no id from a lost entry is reused, clients read their chats again, the
             groups repair their lists of members, and the membership groups resynchronise.
+            The users of a recovered membership group must log in again, and its server keys are
+            refused until "clusterctl key confirm".
             --backup and --empty are refused while a node that answers has data of the group. The
             backup must be of this cluster, and from after the group's split.
             If attachments are in a bucket, the command ends with "bucket check".
@@ -79,7 +81,10 @@ struct GroupRecoverCommand: Command {
         }
         var recoveries = try plan(endpoints, responses)
         if group != GroupNumbers.coordination {
-            try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format.requireServed()
+            let tables = try TableResponses(endpoints, AdminRoutes.upgrade())
+            let format: ClusterFormat = tables.best?.format ?? .oldestServed
+            try format.requireServed()
+            for index in recoveries.indices { recoveries[index].format = format }
         }
         let answering: [NodeID] = responses.answered.map(\.node.id)
         for node in Set(recoveries.flatMap(\.gone)).subtracting(answering).sorted() {
@@ -219,6 +224,8 @@ private struct PlannedRecovery {
     let nodesWithout: [NodeID]
     /// Nodes that answer with a newer log than the one that `--from` has chosen.
     let newer: [NodeID]
+    /// The format that the cluster writes.
+    var format: ClusterFormat = .oldestServed
     /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
@@ -234,10 +241,7 @@ private struct PlannedRecovery {
 
     /// What the recovery leaves to the operator.
     private var remainingWork: [String] {
-        let advice =
-            "tokens that were revoked in lost entries are valid again:"
-            + " \"clusterctl token void\" ends all"
-        return GroupNumbers.storesAccounts(group) ? [advice] : []
+        GroupNumbers.storesAccounts(group) ? [format.credentialsAfterRecovery] : []
     }
 
     var text: String {

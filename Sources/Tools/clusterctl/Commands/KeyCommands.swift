@@ -51,9 +51,9 @@ struct KeyCreateCommand: Command {
 /// `clusterctl key list`
 struct KeyListCommand: Command {
     static let description = CommandDescription(
-        path: ["key", "list"], summary: "Lists the valid server keys.",
+        path: ["key", "list"], summary: "Lists the server keys that are not revoked.",
         columns: columns,
-        details: "JSON: {keys: [{key, name, user, may, created}]}.")
+        details: "JSON: {keys: [{key, name, user, may, created, suspended}]}.")
 
     private static let columns: [Table.Column] = [
         .init("KEY", means: "the key's id, for \"clusterctl key revoke --key\""),
@@ -61,6 +61,7 @@ struct KeyListCommand: Command {
         .init("BOT", means: "the id of the bot's account"),
         .init("MAY", means: "its rights"),
         .init("CREATED", means: "when it was created, in UTC"),
+        .init("STATE", means: "valid, or suspended until \"clusterctl key confirm\""),
     ]
 
     init(_ arguments: CommandArguments) {}
@@ -74,10 +75,39 @@ struct KeyListCommand: Command {
             let rights = key.rights.map(\.jsonName).joined(separator: ",")
             table.append([
                 "\(key.key)", key.name, "\(key.user)", rights.isEmpty ? Table.nothing : rights,
-                key.created.iso8601,
+                key.created.iso8601, key.isSuspended ? "suspended" : "valid",
             ])
         }
         console.write(options.printsJSON ? list.encoded().line : table.text)
+        return .good
+    }
+}
+
+/// `clusterctl key confirm`
+struct KeyConfirmCommand: Command {
+    static let description = CommandDescription(
+        path: ["key", "confirm"], summary: "Lets a suspended key work again.",
+        operands: [.init("NAME", help: "the name of the bot's account")],
+        options: [.init("--key", "ID", help: "the key, such as 4 or d4, if the bot has several")],
+        details: """
+            A restore or a recovery may lose a key's revocation, so it suspends the keys. Confirm
+            those that your servers use, and revoke the others. A valid key stays as it is.
+            JSON: {key, name, user, may, created}.
+            """)
+
+    private let confirmation: KeyConfirmation
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        confirmation = KeyConfirmation(
+            name: arguments.operands[0], key: try arguments.id("--key", "a key's number"))
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let key = try UserOperand.ask(AdminRoutes.confirmKey(confirmation), options)
+        console.write(
+            options.printsJSON ? key.encoded().line : "key \(key.key) of \(key.name) is valid\n")
         return .good
     }
 }

@@ -54,6 +54,7 @@ struct LostGroupRecovery {
         var plan = Plan(
             group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
         if let path { plan.source = try source(in: path, for: row, endpoints, &console) }
+        plan.format = endpoints.roster?.format ?? .oldestServed
         // Keep the plan alive, because releasing its backup deletes the files downloaded from a
         // bucket.
         defer { withExtendedLifetime(plan) {} }
@@ -147,6 +148,8 @@ private struct Plan {
     /// The nodes that did not answer.
     let silent: [NodeID]
     var source: GroupUpload.Source?
+    /// The format that the cluster writes.
+    var format: ClusterFormat = .oldestServed
     /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
@@ -174,9 +177,7 @@ private struct Plan {
         let erasures =
             "what was erased since the backup is back: afterwards run"
             + " \"clusterctl erasures apply\" with your newest list of erasures"
-        let tokens =
-            "tokens and server keys that were revoked since the backup are valid again: afterwards"
-            + " run \"clusterctl token void\", and check \"clusterctl key list\""
+        let tokens: String = format.credentialsAfterRecovery
         let bucket =
             "attachments that were in a bucket go onto the disks: if \"clusterctl bucket\" then"
             + " shows none, run \"bucket on\" and \"bucket check\""

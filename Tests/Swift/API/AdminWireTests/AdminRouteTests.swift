@@ -68,6 +68,7 @@ import Testing
             AdminRoutes.createKey,
             KeyCreation(name: "a", hash: SHA256.hash("b"), rights: [.read, .import]))
         try expect(AdminRoutes.revokeKeys, KeyRevocation(name: "a", key: DeviceID(4)))
+        try expect(AdminRoutes.confirmKey, KeyConfirmation(name: "a", key: DeviceID(4)))
     }
 
     @Test(

@@ -31,6 +31,7 @@ struct RevocationGuardTests {
                 case .confirm(let epoch, .allPartitions): "confirm \(epoch)"
                 case .confirm(let epoch, let partitions): "confirm \(epoch) for \(partitions)"
                 case .serve: "serve"
+                case .forgetIndexes(let other): "forget indexes\(named(other))"
                 case .acknowledge(let index, let other, _): "acknowledge \(index)\(named(other))"
                 case .askTreeIndex: "ask for the tree"
                 case .reply(.unknown, _, _): "unknown"
@@ -176,6 +177,24 @@ struct RevocationGuardTests {
         #expect(scene.lines() == ["read after i0"])
         scene.list(1, through: 96)
         #expect(scene.lines() == ["revoke 1", "confirm v0", "acknowledge i96"])
+    }
+
+    @Test("a page of another token epoch shows a recovery before the tables do")
+    func otherEpoch() {
+        var scene = Scene()
+        scene.tokens.readIfDue(at: scene.now)
+        scene.list(through: 90)
+        scene.tokens.streamInterrupted(of: Self.group)
+        scene.tokens.readIfDue(at: scene.now)
+        _ = scene.lines()
+        let page = MembershipAnswer.lastRevocations(through: LogIndex(95), TokenEpoch(5), [])
+        scene.tokens.read(page, of: Self.group, at: scene.now)
+        #expect(scene.lines() == ["forget indexes", "read after i0"])
+        #expect(scene.tokens.awaitingEpoch == [PartitionRange.allPartitions])
+        scene.tokens.read(page, of: Self.group, at: scene.now)
+        #expect(scene.lines() == ["confirm v5", "acknowledge i95"])
+        #expect(scene.tokens.awaitingEpoch.isEmpty)
+        #expect(scene.tokens.epoch(of: Self.group) == TokenEpoch(5))
     }
 
     @Test("voided tokens are acknowledged only with the new epoch")

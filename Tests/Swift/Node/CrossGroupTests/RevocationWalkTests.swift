@@ -266,7 +266,7 @@ private struct Walk {
             case .reply(let result, _, _):
                 if case .done = result { world.answered = max(world.answered, world.call) }
                 (world.call, world.seemsRegistered) = (0, nil)
-            case .acknowledge, .confirm, .serve, .askTreeIndex: break
+            case .acknowledge, .confirm, .forgetIndexes, .serve, .askTreeIndex: break
             }
         }
     }

@@ -12,7 +12,8 @@ struct HelpTests {
         "user", "user import", "token", "token void", "push", "push test", "mail", "mail test",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
-        "key", "key create", "key list", "key revoke", "reports", "reports close", "audit",
+        "key", "key create", "key list", "key confirm", "key revoke", "reports", "reports close",
+        "audit",
         "erasures", "erasures export", "erasures apply", "chat delete",
 
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",

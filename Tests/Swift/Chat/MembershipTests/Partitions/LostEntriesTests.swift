@@ -121,6 +121,34 @@ struct LostEntriesTests {
         #expect((lostCount == 0) == format.has(.resentBlocks))
     }
 
+    @Test(
+        "gets a lost chat back as a chat request, unless the user owns it",
+        arguments: [ClusterFormat.seventh, Feature.endedCredentials.format])
+    func consent(format: ClusterFormat) throws {
+        var cluster = SplitRegistry()
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: format)
+        let users = try cluster.register(0..<40)
+        try cluster.split(0)
+        let older = cluster.groups[1].registry
+        let owner = try #require(users.first(where: cluster.machines[0].holds))
+        let asked = try #require(users.first(where: cluster.machines[1].holds))
+        let group = CreateGroup(actor: owner, title: "", members: [asked])
+        _ = try cluster.run(.record(.privacy(.createGroup(group))))
+        try cluster.settle()
+        recover(older, at: 1, in: &cluster)
+        #expect(try resynchronise(in: &cluster) == 2)
+        for user in [owner, asked] {
+            let answer = try cluster.lookUp(.chatList(user: user, since: .zero))
+            guard case .chatList(let list) = answer else {
+                throw SplitRegistry.Unexpected(outcome: .answer(answer))
+            }
+            let senders: [UserID] = list.values.compactMap { $0.request?.from }
+            let isRequest: Bool = user == asked && format.has(.endedCredentials)
+            let expected: [UserID] = isRequest ? [owner] : []
+            #expect(list.count == 1 && senders == expected)
+        }
+    }
+
     private func recover(_ state: Registry, at place: Int, in cluster: inout SplitRegistry) {
         var older = state
         cluster.now += 60_000

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ChatWire
 import ClusterNode
 import Placement
 import Raft
@@ -145,7 +146,7 @@ struct LostMajorityTests {
         var cluster = try Cluster(3, shards: 1)
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
-        let anna = try cluster.register("anna")
+        var anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         _ = try cluster.post(1, "kept", to: chat, by: anna, at: 0)
         cluster.pass(.seconds(2))
@@ -166,6 +167,12 @@ struct LostMajorityTests {
         for group in cluster.groups where group.kind != .coordination {
             #expect(try cluster.change(group.id, .recover, 3, at: 2) == "done")
         }
+        // The recovery has ended the tokens.
+        let serves: Bool = cluster.run { $0.serves(2) }
+        try #require(serves)
+        let logIn = SessionRequest(name: "anna", password: "correct horse battery")
+        let session: SessionAnswer = try cluster.get(.openSession, logIn.encoded(), at: 2)
+        anna.token = session.token
         #expect(try cluster.texts(of: chat, by: anna, at: 2) == ["kept"])
         // Given again, the option does nothing.
         cluster.kill(2)

@@ -15,8 +15,8 @@ struct TimelineTests {
     private struct Scene {
         var cluster: Cluster
         let group: ReplicaGroupID
-        let anna: Person
-        let bert: Person
+        var anna: Person
+        var bert: Person
         let chat: ChatID
 
         init(losing group: ReplicaGroupID) throws {
@@ -46,6 +46,17 @@ struct TimelineTests {
             cluster.nodes[2].isCutOff = false
             cluster.pass(.seconds(10))
             #expect(try cluster.change(group, .recover, 3, at: 2) == "done")
+        }
+
+        /// The recovery of the membership group has ended the tokens.
+        mutating func logInAgain(at node: Int) throws {
+            (anna, bert) = (try logIn("anna", anna, at: node), try logIn("bert", bert, at: node))
+        }
+
+        mutating func logIn(_ name: String, _ old: Person, at node: Int) throws -> Person {
+            let request = SessionRequest(name: name, password: "correct horse battery")
+            let session: SessionAnswer = try cluster.get(.openSession, request.encoded(), at: node)
+            return Person(user: old.user, token: session.token, home: 0)
         }
 
         mutating func sync(_ cursor: Bytes? = nil) throws -> ConversationPage {
@@ -82,9 +93,14 @@ struct TimelineTests {
         try scene.recover()
         scene.cluster.kill(2)
         try scene.cluster.start(2)
+        scene.cluster.pass(.seconds(3))
 
         let cleo = try scene.cluster.register("cleo")
         #expect(cleo.user > lost.user)
+        for person in [scene.anna, scene.bert] {
+            #expect(try scene.status("GET", "/v1/chats", by: person) == 401)
+        }
+        try scene.logInAgain(at: 0)
         #expect(try scene.cluster.createGroup(cleo, [], at: 0) > lostChat)
         #expect(try scene.sync(cursor).isReset)
         #expect(try !scene.sync(try scene.sync().cursor).isReset)
@@ -112,14 +128,12 @@ struct TimelineTests {
         try scene.recover()
         for node in 3...4 { try scene.cluster.start(node) }
         scene.cluster.pass(.seconds(3))
+        try scene.logInAgain(at: 1)
 
         // n1 misses a log-out behind its fence, and reads the list when it returns.
         scene.cluster.cutOff(0)
         scene.cluster.pass(.seconds(8))
-        let request: SessionRequest = SessionRequest(
-            name: "bert", password: "correct horse battery")
-        let session: SessionAnswer = try scene.cluster.get(.openSession, request.encoded(), at: 1)
-        let bert: Person = Person(user: scene.bert.user, token: session.token, home: 0)
+        let bert: Person = try scene.logIn("bert", scene.bert, at: 1)
         #expect(try scene.cluster.call(logOut, by: bert, at: 1).status == 204)
         scene.cluster.nodes[0].isCutOff = false
         let serves: Bool = scene.cluster.run { $0.serves(0) }

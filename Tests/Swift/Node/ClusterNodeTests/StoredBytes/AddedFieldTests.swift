@@ -85,6 +85,14 @@ struct AddedFieldTests {
         return Stored(friends)
     }
 
+    private static var suspendedKey: ServerKey {
+        var key = ServerKey(
+            id: DeviceID(1), bot: UserID(2), name: "a", rights: [],
+            created: WallTime(milliseconds: 3))
+        key.isSuspended = true
+        return key
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -96,6 +104,7 @@ struct AddedFieldTests {
         case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
         case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)
+        case .suspendedKey: (suspendedKey, .eighth)
         }
     }
 
