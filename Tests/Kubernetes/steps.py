@@ -416,6 +416,7 @@ class Steps:
         release.apply(restore="")
         release.expect_green()
         clients.addresses = release.addresses
+        clients.log_in_again()
         clients.expect_stored(self.backed_up)
         # Volumes on which nodes have run are never filled again.
         release.uninstall()
@@ -463,6 +464,7 @@ class Steps:
         release.apply(restore="")
         release.expect_green()
         self.backed_up_clients.addresses = release.addresses
+        self.backed_up_clients.log_in_again()
         self.backed_up_clients.expect_stored(self.backed_up)
         release.kubectl("create", "job", "drill", "--from=cronjob/chat-backup")
         release.kubectl("wait", "job/drill", "--for=condition=Complete", "--timeout=240s")

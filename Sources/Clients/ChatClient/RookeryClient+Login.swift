@@ -117,14 +117,14 @@ extension RookeryClient {
         } catch {
             guard error == .loggedOut else { throw error }
         }
-        end(.loggedOut)
+        endAndErase()
     }
 
     /// Ends the client with `loggedOut` and erases the user's files, also offline. The device stays
     /// in the account, and still gets push notifications.
     public func logOutLocally() async throws(ChatClientFailure) {
         if let ending, ending != .loggedOut { throw ending }
-        end(.loggedOut)
+        endAndErase()
         // `saveLogin` must not be called after the app has removed the log-in.
         refresh?.cancel()
         _ = await refresh?.value

@@ -183,6 +183,10 @@ extension Feature {
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.
     @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
+    /// A restore or a recovery of a membership group ends its tokens and suspends its server keys,
+    /// and a chat that an account gets back is a chat request. Before, the loss revived credentials
+    /// whose revocation it lost, and such a chat counted as accepted.
+    @inlinable public static var endedCredentials: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }

@@ -22,6 +22,8 @@ struct RestoreCommand: Command {
             "cluster". The groups are those of the backup, whatever "shards" says. All data
             directories must be empty. Start the nodes when each has its directory. These may come
             from separate calls with the same backup and configuration. No node is contacted.
+            In the new cluster all users must log in again, and server keys are refused until
+            "clusterctl key confirm".
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
             "clusterctl backups" shows. If the prefix has several series (folders of backups), it
@@ -107,6 +109,10 @@ struct RestoreCommand: Command {
             }
         }
         summary.facts = folders.map { ("\($0.key)", $0.value.path) }
+        if !onlyChecks {
+            let words = "users log in again, and server keys need \"clusterctl key confirm\""
+            summary.facts.insert(("afterwards", words), at: 0)
+        }
         summary.members = [("directories", .array(folders.values.map { .text($0.path) }))]
         if let files {
             let count = cut.coldParts.count
