@@ -72,7 +72,6 @@ REFUSALS = [
     ("would refuse the clients of", TRUSTS_NOBODY | {"clientURL": "https://chat.example"}),
     ("https://, or list their network", WITH_TLS | {"clientURL": "http://chat.example"}),
     ("settings.replicas is below", {"settings": {"replicas": 1}}),
-    ("needs perNodeHosts", {"settings": {"gateway": {"goawayPerSecondMaximum": 500}}}),
     ("clientURL must be like", {"clientURL": "chat.example"}),
     ("clientURL must be like", {"clientURL": "https://example.org/chat"}),
     ("a clientURL with a host name", {"ingress": {"enabled": True}}),

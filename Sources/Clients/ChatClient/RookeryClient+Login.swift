@@ -151,6 +151,7 @@ extension RookeryClient {
         var settings = ChatClientSettings(nodes: await nodes.learn([]), token: token)
         settings.sendsOutstandingMaximum = sendsOutstandingMaximum
         settings.reportsNotices = true
+        settings.allowsSecondConnection = true
         settings.receipts = options.receipts
         if let home {
             settings.nodes = await nodes.learn(home.others + [home.url])

@@ -71,7 +71,7 @@ extension ChatClientInstance {
         }
     }
 
-    private mutating func greet(on connection: ConnectionID) {
+    mutating func greet(on connection: ConnectionID) {
         guard case .upgrading(connection, let until) = link else { return }
         link = .greeting(connection, until: until)
         var hello = Hello(id: .number(0), token: settings.token)
@@ -176,7 +176,7 @@ extension ChatClientInstance {
         _ reason: Disconnection, to address: ServerAddress? = nil, wait: Duration = .zero,
         at now: Moment, into directives: inout [ChatClientDirective]
     ) {
-        forgetConnection()
+        forgetConnection(into: &directives)
         selectNextNode()
         let wait = max(wait, backoff.fail(&random))
         link = .waiting(until: now.monotonic + wait, address)
@@ -193,7 +193,7 @@ extension ChatClientInstance {
             flush(into: &directives)
             directives.append(.close(connection))
         }
-        forgetConnection()
+        forgetConnection(into: &directives)
         selectNextNode()
         directives.append(.report(.disconnected(.goneAway(reason))))
         dial(address, at: now, into: &directives)
@@ -208,7 +208,7 @@ extension ChatClientInstance {
             flush(into: &directives)
             directives.append(.close(connection))
         }
-        forgetConnection()
+        forgetConnection(into: &directives)
         link = .stopped
         directives.append(.report(.stopped(reason)))
     }
@@ -220,7 +220,8 @@ extension ChatClientInstance {
         nodeIndex = (nodeIndex + 1) % settings.nodes.count
     }
 
-    private mutating func forgetConnection() {
+    mutating func forgetConnection(into directives: inout [ChatClientDirective]) {
+        cancelMove(into: &directives)
         link = .idle
         socket = nil
         output = ByteWriter()

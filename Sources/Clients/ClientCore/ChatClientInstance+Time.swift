@@ -11,7 +11,7 @@ extension ChatClientInstance {
         case .connecting(_, let until), .upgrading(_, let until), .greeting(_, let until):
             return until
         case .open:
-            var earliest = goaway?.at
+            var earliest: Instant? = Instant.earliest(goaway?.at, move?.until)
             for deadline in [pingAt, deadAt, sendsDeadline, requestsDeadline, catchUpDeadline] {
                 if let deadline { earliest = min(earliest ?? deadline, deadline) }
             }
@@ -48,9 +48,12 @@ extension ChatClientInstance {
             if until <= instant { leave(.timedOut, at: now, into: &directives) }
         case .open:
             if let goaway, goaway.at <= instant {
-                return followGoaway(
-                    to: goaway.to, goaway.reason, at: now, into: &directives)
+                guard goaway.reason == .ring, settings.allowsSecondConnection else {
+                    return followGoaway(to: goaway.to, goaway.reason, at: now, into: &directives)
+                }
+                beginMove(to: goaway.to, at: instant, into: &directives)
             }
+            if let until = move?.until, until <= instant { cancelMove(into: &directives) }
             guard isAlive(at: instant) else {
                 return leave(.timedOut, at: now, into: &directives)
             }

@@ -81,6 +81,7 @@ public struct ChatClientInstance: Sendable {
     var lastConnection: UInt64 = 0
     /// The node has asked the client to reconnect, at this time and perhaps to another node.
     var goaway: (at: Instant, to: ServerAddress?, reason: Goaway.Reason)?
+    var move: Move?
     var session: ClientSessionID?
     /// The server numbers the frames that it pushes in a session. This is the highest number
     /// received, and `acknowledgedPush` the highest that a ping has reported back.
@@ -211,6 +212,7 @@ public struct ChatClientInstance: Sendable {
     public mutating func handle(
         _ event: ChatClientEvent, at now: Moment, into directives: inout [ChatClientDirective]
     ) {
+        if continueMove(with: event, into: &directives) { return flush(into: &directives) }
         switch event {
         case .connected(let connection): didConnect(connection, at: now, into: &directives)
         case .received(let connection, let bytes):

@@ -29,6 +29,9 @@ public struct ChatClientSettings: Sendable {
     /// that is not stored. If this is true, the client reports the error as a refusal. Otherwise it
     /// retries the message, which never ends if the predecessor was refused.
     public var reportsOutOfOrder = false
+    /// Whether the shell can keep two connections open. The client then leaves a working node only
+    /// when its home node has accepted it.
+    public var allowsSecondConnection = false
     /// The server's clock minus the client's, until a node tells its time.
     public var clockOffsetMilliseconds: Int64 = 0
     /// The largest number of sends without an answer. Further messages are queued.

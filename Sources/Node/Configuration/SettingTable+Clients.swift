@@ -71,8 +71,7 @@ extension SettingTable {
             "gateway", "goawayPerSecondMaximum",
             .count(\.node.gateway.goawayPerSecondMaximum, of: "clients"), 0...1_000_000,
             "Clients that a node relocates in a second: to their home node, and to others when it"
-                + " stops. With 0 clients are not sent to their home node; use it if they reach"
-                + " nodes only through a load balancer."),
+                + " stops. With 0 clients are not sent to their home node."),
         SettingKey(
             "gateway", "relocationDelayMilliseconds", .milliseconds(\.node.gateway.relocationDelay),
             0...86_400_000,
@@ -95,7 +94,7 @@ extension SettingTable {
         SettingKey(
             "gateway", "goawayGraceMilliseconds", .milliseconds(\.node.gateway.goawayGrace),
             0...600_000,
-            "How long a client may stay after the time in a goaway; then it is disconnected."),
+            "How long a client may stay on a stopping node after the time in its goaway."),
         SettingKey(
             "gateway", "drainTimeoutMilliseconds", .milliseconds(\.node.drainTimeout), 0...600_000,
             "How long a stopping node waits for its clients to leave; longer if"

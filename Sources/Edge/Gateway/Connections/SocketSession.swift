@@ -31,8 +31,17 @@ struct SocketSession: Sendable {
         /// The client joins the `RelocationQueue` at this time, and is then `queued`.
         case due(Instant)
         case queued
-        /// The client has got a `goaway`, the frame that tells it to connect elsewhere.
+        /// The client has got a `goaway` that names its home. It may stay. If it follows the
+        /// advice, it has left by this time.
+        case advised(until: Instant)
+        /// The client has got a `goaway` because this node stops.
         case announced
+
+        /// Whether a connection that ends now has probably followed a `goaway`.
+        func isLeaving(at now: Instant) -> Bool {
+            if case .advised(let time) = self { return now < time }
+            return self == .announced
+        }
     }
 
     /// The maximum size of a message before `welcome`.
@@ -57,9 +66,8 @@ struct SocketSession: Sendable {
     var signals = RateLimit.ofSignals(.signals)
     /// When the last message of the client arrived.
     var lastReceivedAt: Instant
-    /// When the server closes the connection after a `goaway`.
+    /// When the server closes the connection, because the node stops.
     var closesAt: Instant?
-    var closeCode = ClientCloseCode.restart
     var relocation = Relocation.none
     /// When the token of `hello` expires; nil for a server key.
     var tokenExpiresAt: Instant?

@@ -4,8 +4,9 @@ import ClusterRequests
 import Settings
 
 // The ring gives each user a home node, on which the user's devices should meet. A client that
-// connects to another node is served there, and later gets a `goaway` frame, which tells it to move
-// to the URL of its home. Clients are moved at a limited rate.
+// connects to another node is served there, and later gets a `goaway` frame, which advises it to
+// move to the URL of its home. Clients are moved at a limited rate. One that stays keeps its
+// socket, because its home may be full, or out of its reach.
 extension GatewayInstance {
     /// Plans when to send a client home that connected to another node by itself.
     mutating func planRelocation(of connection: ConnectionID) {
@@ -49,7 +50,7 @@ extension GatewayInstance {
         guard settings.goawayPerSecondMaximum > 0 else { return }
         switch socket.relocation {
         case .announced, .queued: return
-        case .none, .due:
+        case .none, .due, .advised:
             if home == node {
                 sockets[connection]?.relocation = .none
             } else {
@@ -82,6 +83,11 @@ extension GatewayInstance {
 
     private mutating func sendGoaway(to connection: ConnectionID) {
         guard let socket = sockets[connection], socket.relocation == .queued else { return }
+        // Behind a proxy all nodes have one address, so the client could not choose its node.
+        if let own = homes.urls[node], !own.isEmpty, homes.urls[socket.home] == own {
+            sockets[connection]?.relocation = .none
+            return
+        }
         guard canRelocate(connection, socket), let url = homes.urls[socket.home] else {
             // This node is the home again, or the home is lost: look again later.
             sockets[connection]?.relocation = .none
@@ -92,10 +98,8 @@ extension GatewayInstance {
         let wait = relocations.takeSlot(at: now.monotonic)
         let jitter = max(1, Int(relocations.interval.nanoseconds / 1_000_000))
         let after = Int((wait.nanoseconds + 999_999) / 1_000_000) + random.below(jitter)
-        sockets[connection]?.relocation = .announced
-        sockets[connection]?.closeCode = .wrongNode
-        sockets[connection]?.closesAt =
-            now.monotonic + .milliseconds(after) + settings.goawayGrace
+        let end: Instant = now.monotonic + .milliseconds(after) + settings.goawayGrace
+        sockets[connection]?.relocation = .advised(until: end)
         counters.sentHome += 1
         send(
             .goaway(Goaway(reason: .ring, afterMilliseconds: after, url: url)), to: connection)

@@ -13,9 +13,9 @@ extension GatewayInstance {
     /// The client has closed the connection, or lost it. Call this before the connection is
     /// forgotten.
     mutating func suspendSession(of connection: ConnectionID) {
-        // A client that was told to move to another node (`.announced`) will not resume here.
+        // A client that moves to another node will not resume here.
         guard connections[connection]?.isOpen == true, let user = sessions[connection]?.user,
-            sockets[connection]?.relocation != .announced,
+            sockets[connection]?.relocation.isLeaving(at: now.monotonic) != true,
             sessions.suspended.count < settings.connectionsMaximum
         else { return }
         let others = sessions.connections(of: user).filter(sessions.suspended.contains)

@@ -161,7 +161,7 @@ extension GatewayInstance {
         guard let socket = sockets[connection] else { return }
         let now = now.monotonic
         if let closesAt = socket.closesAt, closesAt <= now {
-            return closeSocket(connection, socket.closeCode)
+            return closeSocket(connection, .restart)
         }
         // It is time to send the client to its home node.
         if case .due(let at) = socket.relocation, at <= now { queueRelocation(of: connection) }
@@ -218,7 +218,6 @@ extension GatewayInstance {
             if case .greeting = socket.stage { return closeSocket(connection, .restart) }
             let after = schedule.next(&random)
             sockets[connection]?.relocation = .announced
-            sockets[connection]?.closeCode = .restart
             sockets[connection]?.closesAt =
                 now.monotonic + .milliseconds(after) + settings.goawayGrace
             send(.goaway(Goaway(reason: .restart, afterMilliseconds: after)), to: connection)

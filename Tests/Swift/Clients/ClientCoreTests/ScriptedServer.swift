@@ -15,6 +15,8 @@ struct ScriptedServer {
     /// Frames from the client that no test has read yet.
     var frames: [ClientFrame] = []
     var closesCount = 0
+    /// The connection that was open when the client began another one.
+    private var earlier: ConnectionID?
 
     private var requests = HTTPRequestDecoder()
     private var messages: WebSocketDecoder?
@@ -138,6 +140,7 @@ struct ScriptedServer {
     private mutating func perform(_ directive: ChatClientDirective) {
         switch directive {
         case .connect(let connection, let address):
+            earlier = self.connection
             self.connection = connection
             dialed.append(address)
             requests = HTTPRequestDecoder()
@@ -145,6 +148,9 @@ struct ScriptedServer {
         case .send(let connection, let bytes):
             #expect(connection == self.connection)
             read(bytes)
+        case .close(let connection) where connection == earlier:
+            earlier = nil
+            closesCount += 1
         case .close(let connection):
             #expect(connection == self.connection)
             self.connection = nil

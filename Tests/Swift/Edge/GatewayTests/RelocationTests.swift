@@ -20,7 +20,7 @@ import Testing
         rig.act { $0.ringDidChange(ring, at: $1, into: &$2) }
     }
 
-    @Test func `who is moved by the ring is told where to go, and closed if he stays`() throws {
+    @Test func `who is moved by the ring is told where to go, and may stay`() throws {
         var rig = Rig()
         rig.link(2)
         let client = try rig.session(Rig.user(0))
@@ -41,12 +41,26 @@ import Testing
                 chat: ChatID(4), entry: entry(1, from: UserID(1), "x"), readers: [Rig.user(0)],
                 removed: nil))
         #expect(try rig.frames(on: client).map(\.push) == [1])
-        rig.pass(.milliseconds(9_900))
-        #expect(rig.closed.isEmpty)
-        rig.pass(.milliseconds(200))
-        #expect(try rig.messages(on: client) == [.close(code: 4008, reason: "")])
+        rig.pass(.seconds(11))
+        #expect(try rig.messages(on: client).isEmpty)
         rig.answerArchive(of: Rig.user(0))
         #expect(rig.asked.isEmpty)
+        rig.pass(.seconds(30))
+        #expect(rig.closed.isEmpty && rig.gateway.counters.sentHome == 1)
+        // Another home is worth another try.
+        rig.link(3)
+        follow(Self.ring(6, home: 3), &rig)
+        #expect(rig.gateway.counters.sentHome == 2)
+    }
+
+    @Test func `nobody is sent to the address at which he is`() throws {
+        var rig = Rig { $0.relocationDelay = .seconds(1) }
+        rig.gateway.urls[NodeID(2)] = "http://127.0.0.1:8081"
+        rig.link(2)
+        let client = try rig.session(Rig.user(0, home: 2))
+        _ = try rig.frames(on: client)
+        rig.pass(.seconds(20))
+        #expect(try rig.frames(on: client).isEmpty)
     }
 
     @Test func `who came to the wrong node may stay a while`() throws {

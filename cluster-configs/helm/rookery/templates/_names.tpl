@@ -34,9 +34,6 @@ cluster={{ include "rookery.cluster" . }},initialNodes={{ int .Values.initialNod
 {{- if and .Values.ingress.enabled (not (hasKey $gateway "proxiesCount")) }}
 {{- $_ := set $gateway "proxiesCount" 1 }}
 {{- end }}
-{{- if not .Values.perNodeHosts }}
-{{- $_ := set $gateway "goawayPerSecondMaximum" 0 }}
-{{- end }}
 {{- $_ := set $settings "gateway" $gateway }}
 {{- /* Without an Ingress the key stays missing, so that "upgrade finish" asks the operator for it. */}}
 {{- if and .Values.ingress.enabled (not (hasKey $settings "trustedNetworks")) }}

@@ -36,9 +36,6 @@
 {{- if not (kindIs "map" ($settings.gateway | default dict)) }}
 {{- fail "settings.gateway must be a map of keys." }}
 {{- end }}
-{{- if and (not .Values.perNodeHosts) ($settings.gateway | default dict).goawayPerSecondMaximum }}
-{{- fail "settings.gateway.goawayPerSecondMaximum needs perNodeHosts: behind one address, a client cannot choose its node." }}
-{{- end }}
 
 {{- if not (regexMatch "^https?://([a-z0-9.-]+|\\[[0-9a-f:]+\\])(:[0-9]{1,5})?/?$" .Values.clientURL) }}
 {{- fail "clientURL must be like https://chat.example, in lower case and without a path." }}

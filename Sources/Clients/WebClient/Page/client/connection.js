@@ -89,8 +89,9 @@ export class Connection {
     for (const url of urls) isOpen ||= await this.#tryNode(socketTransport, url);
     if (!isOpen) await this.#tryPolling();
     this.#isSearching = false;
+    // A WebSocket that could not move stays: the `goaway` of the ring is only advice.
     if (!this.#current) this.#searchAfter(this.#backoff(), this.#account.nodes);
-    else if (!isOpen) this.#searchAfter(SOCKET_RETRY_MILLISECONDS, this.#account.nodes);
+    else if (!this.hasSocket) this.#searchAfter(SOCKET_RETRY_MILLISECONDS, this.#account.nodes);
   }
 
   /** Begins a polled session if there is no session, or if a polled one has to move. */
