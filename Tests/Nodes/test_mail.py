@@ -96,7 +96,7 @@ class Mails(unittest.TestCase):
             self.server.refused.get(timeout=60)
         status = self.passwords("PUT", name="anna", code=self.code, password="a long way home")
         self.assertEqual(status, 200)
-        # A mail is given up only after 20 seconds.
+        # A mail is given up only after two minutes.
         self.cluster.stop(0, seconds=15)
 
 

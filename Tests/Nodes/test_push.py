@@ -357,12 +357,9 @@ class Errors(PushCase):
                 self.assertEqual(self.cluster.count(service, outcome), count)
             # Apple wants one token for at least 20 minutes, and for Web Push for an hour.
             self.assertEqual(len({arrival.credential for arrival in service.arrivals}), 1)
-        # The services have delivered to others by now, so a refusal removes the token.
-        for service, error in [("fcm", "SENDER_ID_MISMATCH"), ("apns", "BadDeviceToken")]:
-            misfits.append(self.cluster.phone(getattr(self.services, service)))
-            misfits[-1].service.plan(error, misfits[-1].token)
-        self.cluster.ring(misfits[-2:], PRIVATE)
-        wait_for("no refused token", lambda: not any(one.has_token() for one in misfits[-2:]))
+        # A wrong setting could be the cause, so a refused token stays, and only rests.
+        self.assertTrue(all(phone.has_token() for phone in misfits))
+        self.assertEqual({len(phone.attempts()) for phone in misfits}, {1})
         for event in ["push.rejected", "push.token_removed"]:
             self.cluster.await_line(event)
 

@@ -61,7 +61,8 @@ public struct HookDestination: Sendable {
     var queues: [HookQueue]
     /// The events that wait for a look-up of the app's own ids of their users and chats.
     var awaitingIDs = ExternalIDQueue()
-    var refused = RefusedEvents()
+    private var refused = RefusedEvents()
+    var lag = HookLag()
     /// The names of the routes, for operators.
     private let routes: [String]
     private var counts: PushServiceState?
@@ -69,8 +70,8 @@ public struct HookDestination: Sendable {
     private var rejection: (reason: String, time: Instant)?
     /// Decides whether a push token that the hook has refused is dead.
     private var hookTokens = RefusedHookTokens()
-    /// Like `hookTokens`, for each queue of a push service.
-    private var serviceTokens: [RefusedServiceTokens] = []
+    /// One for each queue of a push service.
+    private var devices: [FailingDevices] = []
     private var lastFailure: HookFailure?
     /// The last notification that was given up because the hook kept refusing it.
     private var lastSkipped: HookObservation?
@@ -88,7 +89,7 @@ public struct HookDestination: Sendable {
         let queue = HookQueue(HookRetries(.service))
         queues = Array(repeating: queue, count: max(1, routes.count))
         counts = PushServiceState(provider: provider)
-        serviceTokens = Array(repeating: RefusedServiceTokens(), count: max(1, routes.count))
+        devices = Array(repeating: FailingDevices(), count: max(1, routes.count))
     }
 
     var name: String { notifications.name }
@@ -98,12 +99,25 @@ public struct HookDestination: Sendable {
     }
 
     mutating func add(_ items: [HookQueue.Item], at now: Instant) {
-        guard queues.count > 1 else { return queues[0].add(items, at: now) }
+        guard hook == nil else { return queues[0].add(items, at: now) }
         for item in items {
-            if case .notice(_, let route) = item.event.payload {
-                queues[route].add([item], at: now)
+            guard case .notice(_, let route) = item.event.payload,
+                let device = item.event.receiver?.device
+            else { unreachable("\(name) takes only notifications") }
+            let index = queues.count > 1 ? route : 0
+            if devices[index].drops(device, at: now) {
+                queues[index].settled.append(HookQueue.Settled(item: item, fate: .done))
+            } else {
+                queues[index].add([item], at: now)
             }
         }
+    }
+
+    /// Keeps only the events of these readers, and forgets failures that the others may have had.
+    mutating func keep(_ readers: [HookReaderID], at now: Instant) {
+        refused.keep(readers)
+        for index in queues.indices { queues[index].keep(readers, at: now) }
+        for index in devices.indices { devices[index].endSeries() }
     }
 
     mutating func recordSent(_ items: [HookQueue.Item], from queue: Int, at now: Instant) -> Sent {
@@ -187,7 +201,8 @@ public struct HookDestination: Sendable {
         case .delivered:
             counts?.delivered += 1
             end(sent, at: now, into: &seen)
-            return serviceTokens[sent.queue].recordDelivery(to: receiver.device).map { [$0] } ?? []
+            devices[sent.queue].endSeries()
+            return []
         case .dead:
             counts?.dead += 1
             end(sent, at: now, into: &seen)
@@ -196,14 +211,17 @@ public struct HookDestination: Sendable {
             counts?.rejected += 1
             seen.append(.pushRejected(answer.reason))
             end(sent, at: now, into: &seen)
-            guard answer.outcome == .tokenRefused else {
+            if answer.outcome == .tokenRefused {
+                devices[sent.queue].recordRefusal(
+                    of: receiver.device, reason: answer.reason, at: now)
+            } else {
                 rejection = (answer.reason, now)
-                return []
             }
-            let isDead = serviceTokens[sent.queue].recordRefusal(
-                of: receiver, reason: answer.reason, at: now)
-            return isDead ? [receiver] : []
-        case .noticeFailed(let wait): failure.delay = wait
+            return []
+        case .noticeFailed(let wait):
+            failure.delay = wait
+            devices[sent.queue].recordFailure(
+                of: receiver.device.device, reason: answer.reason, at: now)
         case .deviceFailed(let wait): failure.deviceDelay = wait
         case .serviceFailed(let wait): (failure.cause, failure.pause) = (.service, wait)
         }
@@ -238,10 +256,12 @@ public struct HookDestination: Sendable {
             failure: lastFailure)
     }
 
-    /// The problem to show to operators while the hook is parked.
+    /// The problem to show to operators while the hook is parked, or is far behind.
     var parked: String? {
         if let event = refused.parked { return event.logLine(ofHook: name).text }
-        guard hook != nil, queues[0].retries.isParked else { return nil }
+        guard hook != nil, queues[0].retries.isParked else {
+            return lag.isBehind ? "hook \(name) is more than 10 minutes behind" : nil
+        }
         let answer = HookAnswer.none(queues[0].retries.lastFailure)
         return HookObservation.parked(answer).logLine(ofHook: name).text
     }
@@ -252,17 +272,16 @@ public struct HookDestination: Sendable {
     func service(at now: Instant) -> PushServiceState? {
         guard var state = counts else { return nil }
         let provider = state.provider.rawValue
-        for (index, queue) in queues.enumerated() where queue.retries.isFailing(at: now) {
-            let (route, reason) = (
-                routes.isEmpty ? "" : " \(routes[index])", queue.retries.lastFailure
-            )
-            state.problems.append("\(provider)\(route) takes no notifications: \(reason)")
+        for (index, queue) in queues.enumerated() {
+            let route: String = routes.isEmpty ? provider : "\(provider) \(routes[index])"
+            if queue.retries.isFailing(at: now) {
+                let reason = queue.retries.lastFailure
+                state.problems.append("\(route) takes no notifications: \(reason)")
+            } else if let reason = devices[index].problem(at: now) {
+                state.problems.append("\(route) has failed for several devices in a row: \(reason)")
+            }
         }
-        var rejections: [(reason: String, time: Instant)] = rejection.map { [$0] } ?? []
-        for tokens in serviceTokens {
-            if let last = tokens.unconfirmed { rejections.append((last.reason, last.time)) }
-        }
-        if let recent = rejections.first(where: { now - $0.time < Self.rejectionLifetime }) {
+        if let recent = rejection, now - recent.time < Self.rejectionLifetime {
             state.problems.append("\(provider) has rejected a notification: \(recent.reason)")
         }
         return state

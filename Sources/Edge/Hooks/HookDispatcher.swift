@@ -140,7 +140,8 @@ public struct HookDispatcher: Sendable {
     // MARK: For operators
 
     public var hookStates: [HookState] { destinations.compactMap(\.hookState) }
-    /// A line for each hook that has failed for ten minutes, at all requests or at one event.
+    /// A line for each hook that has failed for ten minutes, at all requests or at one event, or
+    /// is ten minutes behind.
     public var parked: [String] { destinations.compactMap(\.parked) }
     public var problems: [String] { parked + destinations.compactMap(\.skipped) }
 
@@ -235,7 +236,21 @@ public struct HookDispatcher: Sendable {
             directives.append(.removeToken(AccountCommand(dead.user, change)))
             seen.append(.tokenRemoved(dead.user, dead.device.device))
         }
+        let pausedUntil = destinations[index].queues[sent.queue].retries.pausedUntil
+        destinations[index].lag.record(sent.items, pausedUntil: pausedUntil, at: now)
         observe(seen, at: index, in: sent.group)
+        advance(index, to: now)
+    }
+
+    /// The name of the hook or service that has this unanswered request.
+    public func destinationName(of request: RequestID) -> String? {
+        requests[request].map { destinations[$0.destination].name }
+    }
+
+    /// The hook has answered a code or a notice with `Retry-After`, which holds for events too.
+    public mutating func postpone(hook name: String, until time: Instant, at now: Moment) {
+        guard let index = destinations.firstIndex(where: { $0.name == name }) else { return }
+        destinations[index].queues[0].postpone(until: time)
         advance(index, to: now)
     }
 
@@ -269,11 +284,9 @@ public struct HookDispatcher: Sendable {
         let count = running.count
         running.removeAll { $0.needsLeadership && !isRead($0.group) }
         if running.count < count {
+            let readers = running.map(\.id)
             for index in destinations.indices {
-                destinations[index].refused.keep(running.map(\.id))
-                for queue in destinations[index].queues.indices {
-                    destinations[index].queues[queue].keep(running.map(\.id), at: now.monotonic)
-                }
+                destinations[index].keep(readers, at: now.monotonic)
             }
         }
         (groups, reportsGroup, nextDeadline) = (led, reports, now.monotonic)
@@ -360,9 +373,10 @@ public struct HookDispatcher: Sendable {
                 hasRoom = destinations[destination].hasRoom(at: now.monotonic)
             }
         }
-        queueDeadlines[destination] =
-            destinations[destination].queues.lazy
+        destinations[destination].lag.advance(to: now.monotonic)
+        let due: Instant? = destinations[destination].queues.lazy
             .compactMap { $0.nextDeadline(after: now.monotonic) }.min()
+        queueDeadlines[destination] = Instant.earliest(due, destinations[destination].lag.endsAt)
         nextDeadline = queueDeadlines.reduce(nil) { .earliest($0, $1) }
         for index in running.indices {
             nextDeadline = .earliest(nextDeadline, running[index].deadline)

@@ -75,6 +75,8 @@ package struct HookEvent: Sendable {
     private(set) var payload: Payload
     /// When the content in the payload expires.
     var expires: WallTime?
+    /// When a chat's entry was stored; nil for other events.
+    private(set) var storedAt: WallTime?
     /// The chat and the users that the event is about. A hook can ask for their external ids, by
     /// which the app's server knows them.
     private(set) var subjects = EventSubjects()
@@ -134,6 +136,7 @@ extension HookEvent {
             json.raw(found.document)
         }
         expires = found.entry.storedLifetime?.end
+        storedAt = found.entry.time
         let users = found.entry.users
         subjects = EventSubjects(
             chat: found.chat, from: found.entry.from, user: users.count == 1 ? users[0] : nil)

@@ -54,6 +54,14 @@ public enum HookAnswer: Hashable, Sendable, CustomStringConvertible {
     /// The request could not be sent, for this reason.
     case unreached(String)
 
+    /// How long the server has asked to get no requests, with `Retry-After` and an error status.
+    public var requestedPause: Duration {
+        guard case .status(let status, let pause) = self, !(200..<300).contains(status) else {
+            return .zero
+        }
+        return pause
+    }
+
     public var description: String {
         switch self {
         case .status(let status, _): "status \(status)"

@@ -54,6 +54,8 @@ package struct HookQueue: Sendable {
     private static let bytesMaximum = 2 << 20
     /// An event that has waited longer goes back to its reader.
     private static let ageMaximum: Duration = .seconds(14)
+    /// The same for a notification, which must not follow long after a read or a deletion.
+    private static let notificationAgeMaximum: Duration = .seconds(2)
     /// The time between two checks of `ageMaximum`, and before the retry of an event that the queue
     /// could not take.
     private static let checkInterval: Duration = .seconds(1)
@@ -138,7 +140,10 @@ package struct HookQueue: Sendable {
     package mutating func nextRequest(at now: Instant) -> [Item]? {
         if checksAt <= now {
             checksAt = now + Self.checkInterval
-            giveBack(at: now) { _, first in now - first.added > Self.ageMaximum }
+            giveBack(at: now) { (_: LineID, first: Item) -> Bool in
+                let isEntry = first.event.receiver == nil
+                return now - first.added > (isEntry ? Self.ageMaximum : Self.notificationAgeMaximum)
+            }
         }
         guard retries.pausedUntil <= now, requestsCount < retries.requestsMaximum else {
             return nil
@@ -206,6 +211,8 @@ package struct HookQueue: Sendable {
         }
         return isSkipped
     }
+
+    mutating func postpone(until time: Instant) { retries.postpone(until: time) }
 
     /// Keeps only the events of these readers. The other readers have ended.
     mutating func keep(_ readers: [HookReaderID], at now: Instant) {

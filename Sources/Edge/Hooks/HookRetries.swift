@@ -112,14 +112,17 @@ package struct HookRetries: Sendable {
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)
     private static let holdsMaximum = 1 << 15
-    /// The size and number of requests grow only while answers come within this time.
-    private static let quickAnswer: Duration = .milliseconds(2_500)
+    /// The longest wait of a lane while nothing else gets through either. The fault is probably the
+    /// server's, so the lane must follow soon when the server works again.
+    private static let outageWaitMaximum: Duration = .seconds(32)
+    /// An answer that takes longer is near the time limit, so a larger request may run into that.
+    private static let slowAnswer: Duration = .seconds(10)
 
     private let limits: Limits
     /// The present limit of events in a request.
     private var eventsMaximum: Int
     /// The present limit of requests in flight.
-    private(set) var requestsMaximum: Int
+    package private(set) var requestsMaximum: Int
     private(set) var pausedUntil = Instant(nanoseconds: 0)
     private var pausedAt = Instant(nanoseconds: 0)
     /// The number of pauses since the last success. While it is above 0, only one request at a time
@@ -129,6 +132,11 @@ package struct HookRetries: Sendable {
     private var strikesCount = 0
     /// How many requests the route has accepted.
     private var acceptedCount: UInt64 = 0
+    /// The size of the last accepted request, and the time that it took. Nil after a failure.
+    private var lastAnswer: (eventsCount: Int, time: Duration)?
+    /// The `acceptedCount` during the last outage. An event that had failed alone at this count was
+    /// accepted later, so the others that had failed by then need not be sent alone.
+    private var outageCount: UInt64?
     /// A dictionary's order is random, so nothing may depend on it.
     private var holds: [Subject: Hold] = [:]
     /// When expired holds were last removed.
@@ -150,8 +158,16 @@ package struct HookRetries: Sendable {
     package func eventsMaximum(with lane: HookEvent.Lane) -> Int {
         guard !holds.isEmpty else { return eventsMaximum }
         return min(
-            eventsMaximum, holds[Subject(lane)]?.eventsMaximum ?? .max,
-            holds[Subject(ownerOf: lane)]?.eventsMaximum ?? .max)
+            eventsMaximum, sizeLimit(of: holds[Subject(lane)]),
+            sizeLimit(of: holds[Subject(ownerOf: lane)]))
+    }
+
+    private func sizeLimit(of hold: Hold?) -> Int {
+        guard let hold else { return .max }
+        if let outageCount, hold.acceptedCount <= outageCount, hold.blamedSince == nil {
+            return .max
+        }
+        return hold.eventsMaximum
     }
 
     package func retryTime(of lane: HookEvent.Lane) -> Instant {
@@ -166,6 +182,9 @@ package struct HookRetries: Sendable {
     /// whose events may have been the cause.
     mutating func unpark() { (failingSince, isParked) = (nil, false) }
 
+    /// Sends nothing before this time, as the server has asked in the answer to another sender.
+    mutating func postpone(until time: Instant) { pausedUntil = max(pausedUntil, time) }
+
     /// Whether the route is failing now. A route that nobody has tried for a long time is not.
     func isFailing(at now: Instant) -> Bool {
         (pausesCount > 0 || isParked) && now < max(pausedUntil, failedAt) + Self.parkingDelay
@@ -174,16 +193,34 @@ package struct HookRetries: Sendable {
     package mutating func recordSuccess(of lanes: [HookEvent.Lane], sent: Instant, at now: Instant)
     {
         for lane in lanes where !holds.isEmpty {
+            if let hold = holds[Subject(lane)], hold.failuresCount > 0 {
+                outageCount = max(hold.acceptedCount, outageCount ?? 0)
+            }
             (holds[Subject(lane)], holds[Subject(ownerOf: lane)]) = (nil, nil)
         }
         unpark()
         (pausesCount, strikesCount) = (0, 0)
         acceptedCount += 1
-        guard now - sent <= Self.quickAnswer else { return }
-        requestsMaximum = min(limits.requests, requestsMaximum + 1)
-        if lanes.count >= eventsMaximum {
-            eventsMaximum = min(limits.events, eventsMaximum + 1 + eventsMaximum / 4)
+        // A slow server gives fewer answers in a minute, so each must count for more.
+        let time: Duration = now - sent
+        requestsMaximum = min(limits.requests, requestsMaximum + (time > .seconds(5) ? 2 : 1))
+        guard !lanes.isEmpty else { return }
+        let size = nextSize(after: lanes.count, answeredIn: time)
+        eventsMaximum = min(limits.events, max(eventsMaximum, size))
+        lastAnswer = (lanes.count, time)
+    }
+
+    /// The size that may be tried after the server has accepted a request of `count` events.
+    private func nextSize(after count: Int, answeredIn time: Duration) -> Int {
+        // A larger request took no longer, so the server needs its time for each request and not
+        // for each event. In small steps, such a server would take minutes to recover.
+        if let last = lastAnswer, time > .seconds(1),
+            count > last.eventsCount + last.eventsCount / 4, time <= last.time + last.time / 10
+        {
+            return 4 * count
         }
+        guard time > Self.slowAnswer else { return count + 1 + count / 4 }
+        return acceptedCount.isMultiple(of: 8) ? count + 1 : count
     }
 
     /// Records a failed request.
@@ -196,6 +233,7 @@ package struct HookRetries: Sendable {
         let since = failingSince ?? now
         (failingSince, failedAt, lastFailure) = (since, now, failure.reason)
         isParked = now - since >= Self.parkingDelay
+        lastAnswer = nil
         sweep(at: now)
         var (isBlamed, isSkipped) = (false, false)
         if failure.cause != .unreached, lanes.count > 1 {
@@ -251,13 +289,11 @@ package struct HookRetries: Sendable {
         _ subject: Subject, of lane: HookEvent.Lane?, atLeast delay: Duration?, sent: Instant,
         at now: Instant
     ) -> Bool {
-        func wait(after failuresCount: Int) -> Duration {
-            delay.map { max($0, Self.pause(after: failuresCount)) } ?? .zero
-        }
+        func wait(_ backoff: Duration) -> Duration { delay.map { max($0, backoff) } ?? .zero }
         var hold = holds[subject] ?? Hold(retryAt: now, acceptedCount: acceptedCount)
         // A device's notifications of several chats that were in flight together count once.
         guard sent > hold.failedAt || hold.lane != lane else {
-            holds[subject]?.retryAt = max(hold.retryAt, now + wait(after: 0))
+            holds[subject]?.retryAt = max(hold.retryAt, now + wait(Self.pause(after: 0)))
             return hold.blamedSince != nil
         }
         let isBlamed = hold.failuresCount > 0 && acceptedCount > hold.acceptedCount
@@ -265,7 +301,8 @@ package struct HookRetries: Sendable {
         // A newer notification begins with the shortest wait.
         if hold.lane != lane { hold.failuresCount = 0 }
         (hold.lane, hold.failedAt) = (lane, now)
-        hold.retryAt = now + wait(after: hold.failuresCount)
+        let backoff = Self.pause(after: hold.failuresCount)
+        hold.retryAt = now + wait(isBlamed ? backoff : min(backoff, Self.outageWaitMaximum))
         (hold.eventsMaximum, hold.acceptedCount) = (1, acceptedCount)
         hold.failuresCount += 1
         if holds.count < Self.holdsMaximum || holds[subject] != nil { holds[subject] = hold }

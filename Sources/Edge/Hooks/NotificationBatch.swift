@@ -170,8 +170,10 @@ struct NotificationBatch: Sendable {
     /// not notify.
     private mutating func record(_ messages: [NoticeMessage?]) {
         var messages = messages[...]
+        let (target, now) = (self.target, beganAt)
         notices = notices.compactMap { notice in
             guard notice.lacksMessage, let answered = messages.popFirst() else { return notice }
+            if let answered, let now, target.isStale(answered, at: now) { return nil }
             var complete = notice
             complete.message = answered
             return answered.map(notice.mayNotify) == true ? complete : nil

@@ -45,6 +45,12 @@ struct NotificationTarget: Sendable {
         hasBadges = !push.providersWithoutBadges.contains(provider)
     }
 
+    /// Whether the entry is too old for a push service. A hook decides that itself.
+    func isStale(_ message: NoticeMessage, at now: WallTime) -> Bool {
+        let age: Int64 = now.milliseconds &- message.entry.time.milliseconds
+        return provider != nil && age >= PushNotice.lifetimeSecondsMaximum * 1_000
+    }
+
     /// Whether this hook or service is the one that notifies the device.
     func serves(_ device: PushDevice) -> Bool {
         if let provider, device.target.provider != provider.rawValue { return false }
@@ -128,10 +134,15 @@ struct NotificationTarget: Sendable {
         _ content: PushNotice.Content, for receiver: HookEvent.Receiver, on route: PushRoute,
         total: UInt64?
     ) -> HookEvent.Payload {
-        let notice = PushNotice(
+        var notice = PushNotice(
             content, for: receiver.user, provider: route.provider,
             token: receiver.device.target.token, options: receiver.device.target.options,
             unreadTotal: total)
+        switch content {
+        case .message(let message): notice.causedAt = message.time
+        case .invitation(let invitation): notice.causedAt = invitation.time
+        case .read, .test: break
+        }
         return .notice(notice, route: route.index)
     }
 }

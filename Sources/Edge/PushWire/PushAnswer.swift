@@ -13,7 +13,7 @@ public struct PushAnswer: Hashable, Sendable {
         case noticeFailed(retryAfter: Duration)
         /// Other devices may succeed. Send nothing to this device until `retryAfter` has passed.
         case deviceFailed(retryAfter: Duration)
-        /// Nothing gets through: no connection, no answer, an overload, or refused credentials.
+        /// Nothing gets through: no connection, no answer, or refused credentials.
         case serviceFailed(retryAfter: Duration)
     }
 

@@ -3,15 +3,16 @@ import Base
 /// The parts of a push notification that the payloads for Web Push, FCM and APNs share. "Members"
 /// are the fields of a JSON object here, and not the users in a chat.
 extension PushNotice {
-    private static let lifetimeSecondsMaximum: Int64 = 86_400
     static let testName = "Rookery"
     static let testText = "This is a test. Notifications reach this device."
 
     /// How long a service keeps the notification for a device that is off.
     func lifetimeSeconds(at now: WallTime) -> Int64 {
-        guard let expires else { return Self.lifetimeSecondsMaximum }
+        let age: Int64 = max(0, now.milliseconds &- (causedAt ?? now).milliseconds) / 1_000
+        let rest: Int64 = max(0, Self.lifetimeSecondsMaximum - age)
+        guard let expires else { return rest }
         let left = (expires.milliseconds &- now.milliseconds) / 1_000
-        return min(max(0, left), Self.lifetimeSecondsMaximum)
+        return min(max(0, left), rest)
     }
 
     /// The JSON fields that apps read: the kind of notice, and what it is about. Ids are strings.

@@ -51,6 +51,9 @@ public struct PushNotice: Hashable, Sendable {
         case test
     }
 
+    /// A notification is useless once its cause is this old.
+    public static let lifetimeSecondsMaximum: Int64 = 86_400
+
     public var provider: PushProvider
     /// The device's push token.
     public var token: String
@@ -60,6 +63,8 @@ public struct PushNotice: Hashable, Sendable {
     public var content: Content
     /// The user's unread count over all chats, for the badge; nil if it is not known.
     public var unreadTotal: UInt64?
+    /// When its message or invitation was made. Its day to live counts from then.
+    public var causedAt: WallTime?
 
     public init(
         _ content: Content, for user: UserID, provider: PushProvider, token: String,

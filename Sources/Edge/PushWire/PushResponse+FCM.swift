@@ -59,7 +59,7 @@ extension PushResponse {
             case 400 where blamesToken: .tokenRefused
             case 400, 404, 413: .rejected
             case 400..<500 where code != nil: .rejected
-            case 500: .noticeFailed(retryAfter: delay)
+            case 408, 500..<600: .noticeFailed(retryAfter: delay)
             default: .serviceFailed(retryAfter: delay)
             }
         return answer(

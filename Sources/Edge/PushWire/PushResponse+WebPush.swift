@@ -26,11 +26,10 @@ extension PushResponse {
                 .serviceFailed(retryAfter: wait())
             // Microsoft throttles with 406.
             case 406, 429: .deviceFailed(retryAfter: retryAfter ?? Self.throttledWait)
-            case 408, 500: .noticeFailed(retryAfter: wait())
             // Mozilla answers 502 if it cannot pass the push on to one phone.
             case 502: .deviceFailed(retryAfter: wait())
             case 400 where reason == "IdleTimeout": .noticeFailed(retryAfter: wait())
-            case 503..<600, 501: .serviceFailed(retryAfter: wait())
+            case 408, 500..<600: .noticeFailed(retryAfter: wait())
             default: .rejected
             }
         return answer(outcome, reason ?? number.map { "errno \($0)" })

@@ -156,6 +156,7 @@ extension NodeInstance {
             gateway.call {
                 $0.workDone(request, GatewayWorkResult(result), at: moment, into: &$1)
             }
+            if case .posted(let answer) = result { postponeEvents(after: answer, at: moment) }
         case (.snapshot(let group, let replica, let purpose), .encoded(let bytes)):
             // The replica may have been removed since, and another one created.
             guard replicas.replicaID(of: group) == replica else { return release(bytes) }
@@ -187,7 +188,7 @@ extension NodeInstance {
             }
             continueBucket(ticket, with: .answered(answer, expiry: lifecycle.expiry), at: moment)
         case (.hook(let request), .posted(let answer)):
-            hooks.handle(.posted(answer), for: request, at: agreed(moment))
+            hookAnswered(request, with: answer, at: moment)
         case (.hook(let request), .pushed(let answer)):
             hooks.handle(.pushed(answer), for: request, at: agreed(moment))
         case (.pushTest(let key), .pushed(let answer)):

@@ -74,6 +74,23 @@ extension NodeInstance {
         }
     }
 
+    /// Takes a hook's answer to events. A hook has one pause on each node, so a `Retry-After` also
+    /// holds for the codes and notices that the gateway sends.
+    mutating func hookAnswered(_ request: RequestID, with answer: HookAnswer, at moment: Moment) {
+        if answer.requestedPause > .zero, let name = hooks.destinationName(of: request) {
+            let time: Instant = moment.monotonic + answer.requestedPause
+            gateway.call { instance, _ in instance.postponeNotices(to: name, until: time) }
+        }
+        hooks.handle(.posted(answer), for: request, at: agreed(moment))
+    }
+
+    /// The other direction: call it after the gateway has taken a hook's answer.
+    mutating func postponeEvents(after answer: HookAnswer, at moment: Moment) {
+        guard answer.requestedPause > .zero else { return }
+        let (pauses, now) = (gateway.read { $0.hookPauses }, agreed(moment))
+        for pause in pauses { hooks.postpone(hook: pause.hook, until: pause.until, at: now) }
+    }
+
     /// This moment with the wall time that the nodes agree on.
     func agreed(_ moment: Moment) -> Moment {
         Moment(monotonic: moment.monotonic, wall: clientTime(at: moment))

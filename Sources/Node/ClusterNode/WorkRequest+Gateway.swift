@@ -25,7 +25,10 @@ extension GatewayWorkResult {
         case .verified(let isRight): self = .verified(isRight)
         case .checked(let verdict): self = .checked(verdict)
         case .posted(.status(200..<300, _)): self = .posted(failure: nil)
-        case .posted(let answer): self = .posted(failure: DeliveryFailure(reason: "\(answer)"))
+        case .posted(let answer):
+            var failure = DeliveryFailure(reason: "\(answer)")
+            failure.retryAfter = answer.requestedPause
+            self = .posted(failure: failure)
         case .mailed(let failure): self = .posted(failure: failure)
         case .messageChecked(let response): self = .messageChecked(response)
         case .encoded, .restored, .released, .history, .pushed, .bucket, .failed: self = .failed

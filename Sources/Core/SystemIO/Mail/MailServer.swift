@@ -10,6 +10,8 @@ public struct MailServer: Sendable {
         public var isFinal = false
         /// The server has refused the recipient, so other mails may pass.
         public var concernsRecipient = false
+        /// The whole text has left and no reply has come, so the server may deliver the mail.
+        public var mayHaveArrived = false
     }
 
     public struct LogIn: Sendable {
@@ -27,9 +29,11 @@ public struct MailServer: Sendable {
         }
     }
 
-    /// The time limit for sending one mail. The wait for the reply to `QUIT` may take as long
-    /// again.
-    public var timeout: Duration = .seconds(20)
+    /// The time limit for each reply. A whole mail may take three times as long, and the reply to
+    /// `QUIT` once more.
+    ///
+    /// Deviates: RFC 5321 §4.5.3.2 — it allows ten minutes, but a reset code lasts only 15.
+    public var timeout: Duration = .seconds(120)
     /// Lets `smtp` go on without STARTTLS, and accept any certificate: local relays usually have
     /// one that they signed themselves. It changes nothing for `smtps`.
     public var isLoopback = false

@@ -49,7 +49,7 @@ final class MailTransfer {
         guard code != 0 else { return }
         if let failure = refusal.failure(hiding: secrets) { throw failure }
         if code == Self.lacksTLSCode { throw .init(reason: "the server offers no STARTTLS") }
-        throw .init(reason: curl.reason(for: code, of: handle))
+        throw .init(reason: curl.reason(for: code, of: handle), mayHaveArrived: unsent.isEmpty)
     }
 
     /// Source: CURLPROTO_SMTP and CURLPROTO_SMTPS in curl/curl.h.
@@ -60,8 +60,8 @@ final class MailTransfer {
         // The empty text keeps libcurl from using a proxy that the environment names.
         try set(.proxy, "")
         try set(.noSignal, 1)
-        try set(.totalMilliseconds, milliseconds)
-        // libcurl applies only this limit to the wait for the reply to QUIT.
+        // This limit only ends a server that trickles its replies, or stops reading.
+        try set(.totalMilliseconds, 3 * milliseconds)
         try set(.replySeconds, max(1, milliseconds / 1_000))
         if curl.canAbandonLookups { try set(.abandonLookups, 1) }
         let prepare: @convention(c) (UnsafeRawPointer?, Int32, Int32) -> Int32 = { _, socket, _ in

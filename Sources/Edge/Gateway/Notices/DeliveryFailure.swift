@@ -8,6 +8,10 @@ public struct DeliveryFailure: Hashable, Sendable {
     /// Set if the mail server has refused this address, in which case mails to others may still
     /// succeed.
     public let refusedRecipient: String?
+    /// How long a hook has asked, with `Retry-After`, to get no requests.
+    public var retryAfter: Duration = .zero
+    /// Whether the whole mail has left and no reply has come, so the server may deliver it.
+    public var mayHaveArrived: Bool = false
 
     public init(reason: String, isFinal: Bool = false, refusedRecipient: String? = nil) {
         self.reason = reason

@@ -23,6 +23,14 @@ extension GatewayInstance {
         notices.deliver(to: hooks, mail: mail)
     }
 
+    /// The hooks that have answered with `Retry-After`, each with the end of its last pause.
+    public var hookPauses: [(hook: String, until: Instant)] { notices.pauses }
+
+    /// The hook has answered an event with `Retry-After`, which holds for codes and notices too.
+    public mutating func postponeNotices(to hook: String, until time: Instant) {
+        notices.postpone(hook: hook, until: time)
+    }
+
     mutating func carryOut(_ wanted: [NoticeSender.Directive]) {
         for directive in wanted {
             switch directive {

@@ -19,6 +19,8 @@ package struct NoticeQueue: Sendable {
         fileprivate var due: Instant
         /// The wait after the next failure. It doubles each time.
         fileprivate var delay: Duration = .seconds(1)
+        /// Whether an earlier attempt may have reached the user.
+        fileprivate var mayHaveArrived = false
     }
 
     private struct Destination: Sendable {
@@ -27,6 +29,8 @@ package struct NoticeQueue: Sendable {
         /// One queue for each priority (`NoticeKind.rank`), the most urgent first.
         var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
         var runningCount = 0
+        /// The end of the hook's last `Retry-After`.
+        var pausedUntil: Instant?
 
         /// A hook gets two requests at a time, so that most of its connections stay free for
         /// events.
@@ -75,6 +79,21 @@ package struct NoticeQueue: Sendable {
         return true
     }
 
+    /// The hooks that have ever asked for a pause, each with the end of its last one.
+    var pauses: [(hook: String, until: Instant)] {
+        var found: [(hook: String, until: Instant)] = []
+        for destination in destinations {
+            guard let hook = destination.hook, let time = destination.pausedUntil else { continue }
+            found.append((hook: hook.name, until: time))
+        }
+        return found
+    }
+
+    package mutating func postpone(hook name: String, until time: Instant) {
+        guard let index = destinations.firstIndex(where: { $0.hook?.name == name }) else { return }
+        destinations[index].pausedUntil = max(time, destinations[index].pausedUntil ?? time)
+    }
+
     /// The next notice to send. Call it until it returns nil, and `end` for each notice.
     package mutating func takeDue(at now: Instant) -> Notice? {
         nextDeadline = nil
@@ -83,22 +102,35 @@ package struct NoticeQueue: Sendable {
                 destinations[index].waiting[rank].removeAll { $0.expires <= now }
                 let times = destinations[index].waiting[rank].map(\.due)
                 guard let due = times.min(), let first = times.firstIndex(of: due) else { continue }
-                if due <= now {
+                let start: Instant = max(due, destinations[index].pausedUntil ?? due)
+                if start <= now {
                     destinations[index].runningCount += 1
                     return destinations[index].waiting[rank].remove(at: first)
                 }
-                nextDeadline = Instant.earliest(nextDeadline, due)
+                nextDeadline = Instant.earliest(nextDeadline, start)
             }
         }
         return nil
     }
 
-    /// After a failure that is not final, the notice waits for its next attempt.
-    package mutating func end(_ notice: Notice, with failure: DeliveryFailure?, at now: Instant) {
+    /// After a failure that is not final, the notice waits for its next attempt. A mail that may
+    /// have arrived is repeated only once, or a slow server would deliver dozens of copies.
+    ///
+    /// - Returns: whether the notice will be tried again.
+    @discardableResult
+    package mutating func end(_ notice: Notice, with failure: DeliveryFailure?, at now: Instant)
+        -> Bool
+    {
         destinations[notice.destination].runningCount -= 1
-        guard let failure, !failure.isFinal else { return }
+        guard let failure, !failure.isFinal else { return false }
+        if failure.mayHaveArrived, notice.mayHaveArrived { return false }
+        if failure.retryAfter > .zero, let name = destinations[notice.destination].hook?.name {
+            postpone(hook: name, until: now + failure.retryAfter)
+        }
         var notice = notice
+        if failure.mayHaveArrived { notice.mayHaveArrived = true }
         (notice.due, notice.delay) = (now + notice.delay, min(notice.delay * 2, Self.delayMaximum))
         destinations[notice.destination].waiting[notice.kind.rank].append(notice)
+        return true
     }
 }

@@ -33,6 +33,12 @@ struct NoticeSender: Sendable {
     /// When `takeDue` must be called next.
     var nextDeadline: Instant? { queue.nextDeadline }
 
+    var pauses: [(hook: String, until: Instant)] { queue.pauses }
+
+    mutating func postpone(hook: String, until time: Instant) {
+        queue.postpone(hook: hook, until: time)
+    }
+
     /// Sets the hooks and the mail server that get notices. Call it before the first notice.
     mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
         self.mail = mail
@@ -93,14 +99,16 @@ struct NoticeSender: Sendable {
             if case .posted(let failure) = result { failure } else {
                 DeliveryFailure(reason: "its worker failed")
             }
-        queue.end(notice, with: failure, at: now)
+        let isRetried = queue.end(notice, with: failure, at: now)
         if case .mail = notice.work { mailHealth.record(failure, at: now) }
         if case .post(_, let hook) = notice.work {
             hookFailures[hook.name]?.isFollowedBySuccess = true
             if let failure { hookFailures[hook.name] = HookFailure(failure.reason, at: now) }
         }
         guard let failure else { return takeDue(at: now) }
-        let outcome = failure.isFinal ? "refused it" : "failed, trying again"
+        let outcome =
+            isRetried
+            ? "failed, trying again" : failure.isFinal ? "refused it" : "did not confirm it"
         let reason = "\(Self.target(notice.work)) \(outcome): \(failure.reason)"
         return [Self.report(notice.kind, for: notice.user, reason)] + takeDue(at: now)
     }

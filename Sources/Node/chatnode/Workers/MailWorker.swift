@@ -55,6 +55,7 @@ final class MailWorker: ThreadBody {
                 failure = DeliveryFailure(
                     reason: error.reason, isFinal: error.isFinal,
                     refusedRecipient: error.concernsRecipient ? mail.recipient : nil)
+                failure?.mayHaveArrived = error.mayHaveArrived
             }
             worker.results.post(.workCompleted(work, .mailed(failure)))
         }

@@ -8,15 +8,15 @@ struct MailTestCommand: Command {
         operands: [.init("ADDRESS", help: "the recipient")],
         details: """
             One node hands it to the mail server, once. With --node you try that node's password
-            and network. Waits up to 50 seconds. Outcomes:
+            and network. Waits up to 9 minutes. Outcomes:
               accepted  the server has taken the mail: now look into the mailbox
               rejected  status 5xx, so a retry would fail too: check "mail" and its secret
               failed    the server is out of reach or busy, or its certificate is not trusted
             Exits with 1 unless the mail was accepted. JSON: {node, outcome, reason}.
             """)
 
-    /// The node gives the server 20 s for the mail, and another 20 s to close the connection.
-    private static let timeout = Duration.seconds(50)
+    /// The node gives the server 6 minutes for the mail, and another 2 to close the connection.
+    private static let timeout = Duration.seconds(540)
 
     private let address: String
 

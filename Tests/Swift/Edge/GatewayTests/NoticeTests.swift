@@ -108,6 +108,54 @@ struct NoticeTests {
         #expect(late == nil && queue.nextDeadline == nil)
     }
 
+    @Test mutating func `a mail that may have arrived is repeated only once`() throws {
+        _ = addMail(.passwordReset)
+        var failure = DeliveryFailure(reason: "timed out")
+        failure.mayHaveArrived = true
+        var attemptsCount = 0
+        for seconds in 0..<100 {
+            guard let notice = take(after: seconds) else { continue }
+            queue.end(notice, with: failure, at: start + .seconds(seconds))
+            attemptsCount += 1
+        }
+        #expect(attemptsCount == 2)
+    }
+
+    @Test mutating func `a hook gets no notice before its Retry-After is over`() throws {
+        let post = GatewayWork.post(event: "{}", to: hook)
+        _ = queue.add(post, .account(.logIn), for: user, at: start)
+        let taken = take()
+        let first = try #require(taken)
+        var failure = DeliveryFailure(reason: "status 429")
+        failure.retryAfter = .seconds(120)
+        queue.end(first, with: failure, at: start)
+        _ = queue.add(post, .passwordReset, for: user, at: start)
+        let early = take(after: 119)
+        #expect(early == nil && queue.nextDeadline == start + .seconds(120))
+        let due = take(after: 120)
+        #expect(due?.kind == .passwordReset)
+    }
+
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    mutating func `all mails leave within a minute of the first that is accepted`(seed: UInt64) {
+        var random = SeededRandom(seed: seed)
+        let count: Int = 1 + random.below(10)
+        let outageSeconds: Int = random.below(900)
+        for _ in 0..<count { _ = addMail(.account(.logIn)) }
+        var accepted: [Int] = []
+        for second in 0..<outageSeconds + 130 {
+            // Slow failures of some mails move the retries of the others apart.
+            if second < outageSeconds, random.chance(0.3) { continue }
+            while let notice = take(after: second) {
+                let failure = second < outageSeconds ? DeliveryFailure(reason: "451") : nil
+                queue.end(notice, with: failure, at: start + .seconds(second))
+                if failure == nil { accepted.append(second) }
+            }
+        }
+        let seconds: Int = (accepted.last ?? 0) - (accepted.first ?? 0)
+        #expect(accepted.count == count && seconds <= 60)
+    }
+
     @Test func `a failure is a problem until a mail passes, unless the address is to blame`() {
         var health = MailHealth()
         health.record(DeliveryFailure(reason: "no such user", refusedRecipient: "a@b"), at: start)

@@ -35,27 +35,6 @@ private struct Requests {
 
 @Suite("When a refused token counts as dead")
 struct RefusedTokensTests {
-    private let receiver = HookEvent.Receiver(user: UserID(1), device: bad)
-
-    @Test func `each delivery of a service allows one removal`() {
-        var tokens = RefusedServiceTokens()
-        let first = tokens.recordDelivery(to: good)?.device
-        let removals = (1...2).map {
-            tokens.recordRefusal(of: receiver, reason: "why", at: time($0))
-        }
-        #expect(first == nil && removals == [true, false])
-        #expect(tokens.unconfirmed?.reason == "why")
-    }
-
-    @Test(arguments: [false, true])
-    func `a later delivery ends the doubt, and removes another device's token`(isOwn: Bool) {
-        var tokens = RefusedServiceTokens()
-        let isDead = tokens.recordRefusal(of: receiver, reason: "why", at: time(1))
-        let dead = tokens.recordDelivery(to: isOwn ? bad : good)?.device
-        #expect(!isDead && dead == (isOwn ? nil : bad))
-        #expect(tokens.unconfirmed?.reason == nil)
-    }
-
     @Test func `a hook must accept a request between two refusals`() {
         let refused = Requests().accepting([good], 0...1).refusing(bad, 2...3)
         #expect(refused.refusing(bad, 4...5).dead.isEmpty)

@@ -34,7 +34,8 @@ struct OneDeviceTests {
         sender.pass(seconds: 3600)
         sender.send(to: belowWildcard)
         sender.fail(5)
-        #expect(sender.outcomes == [device, device, .delivered, service, service, device])
+        let notice = PushAnswer.Outcome.noticeFailed(retryAfter: .zero)
+        #expect(sender.outcomes == [device, notice, .delivered, service, notice, device])
     }
 
     @Test func unknownHostsLeaveRoomForOthers() throws {

@@ -71,6 +71,12 @@ struct RequestTests {
         return Samples.notice(.message(message), total: 99_999)
     }
 
+    @Test func theDayToLiveCountsFromTheMessage() throws {
+        var late = notice { $0.expires = nil }
+        late.causedAt = WallTime(milliseconds: Samples.now.milliseconds - 86_000_000)
+        #expect(try webPush(late)[header: "ttl"] == "400")
+    }
+
     @Test(arguments: [(60_900, 60), (900, 0), (-5_000, 0), (1 << 40, 86_400)] as [(Int64, Int64)])
     func noServiceKeepsAMessageBeyondItsExpiry(milliseconds: Int64, seconds: Int64) throws {
         let end = WallTime(milliseconds: Samples.now.milliseconds + milliseconds)

@@ -45,7 +45,7 @@ struct ResponseTests {
             (403, "", .rejected), (413, "PayloadTooLarge", .rejected),
             (403, "BadJwtToken", service(0)), (400, "IdleTimeout", notice(0)),
             (406, "", device(10)), (429, "TooManyRequests", device(10)), (500, "", notice(0)),
-            (502, "", device(0)), (503, "Shutdown", service(0)), (504, "", service(0)),
+            (502, "", device(0)), (503, "Shutdown", notice(0)), (504, "", notice(0)),
         ]
         check(rows, of: .webPush)
         let mozilla = PushResponse(status: 401, body: #"{"errno":109,"message":"secret"}"#)
@@ -59,7 +59,7 @@ struct ResponseTests {
             (403, "SENDER_ID_MISMATCH", .tokenRefused), (401, "THIRD_PARTY_AUTH_ERROR", .rejected),
             (401, "UNAUTHENTICATED", service(10)), (403, "PERMISSION_DENIED", service(10)),
             (429, "QUOTA_EXCEEDED", device(60)), (500, "INTERNAL", notice(10)),
-            (503, "UNAVAILABLE", service(10)), (307, "", service(10)),
+            (503, "UNAVAILABLE", notice(10)), (502, "", notice(10)), (307, "", service(10)),
         ]
         check(rows, of: .fcm)
     }

@@ -77,6 +77,29 @@ struct HookFailureTests {
         #expect(scene.texts(after: 40).count == 40)
     }
 
+    @Test(.needsOptimizer) func `a hook that accepts too little is a problem until it catches up`()
+        throws
+    {
+        var scene = try HookScene("message")
+        let refusal = HookAnswer.status(429, retryAfter: .seconds(100))
+        scene.cluster.hook.answer = { _ in refusal }
+        for number in 1...20 { try scene.write("text \(number)") }
+        // The hook accepts one more message every 100 seconds.
+        for number in 1...12 {
+            scene.cluster.hook.answer = { (post: HookPost) -> HookAnswer? in
+                let text: String = post.events.last?["entry"]?["text"]?.string ?? ""
+                let last: Int = Int(text.dropFirst(5)) ?? 0
+                return last <= number ? HookAnswer.status(204) : refusal
+            }
+            scene.cluster.pass(.seconds(100))
+            if number == 5 { #expect(try scene.problems().isEmpty) }
+        }
+        #expect(try scene.problems().contains("hook app is more than 10 minutes behind"))
+        scene.cluster.hook = TestHook()
+        #expect(scene.texts(after: 140).last == "text 20")
+        #expect(try scene.problems().isEmpty)
+    }
+
     @Test func `a request that hangs holds up no other chat`() throws {
         var scene = try HookScene("message")
         let other = try scene.group(of: [scene.ben])

@@ -132,6 +132,21 @@ struct PushOperatorTests {
         #expect(try total(#"notifications_waiting{provider="apns"}"#) == 0)
     }
 
+    @Test(.needsOptimizer, arguments: [2, 3])
+    func `refused tokens are a problem from the third device on`(count: Int) throws {
+        var push = PushSettings()
+        push.apns = PushSettings.APNs(keyID: "K", team: "T", topic: "org.example")
+        var scene = try HookScene(push: push, "notify")
+        scene.cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 1)
+        let group = try scene.group(tokens: (1...count).map { "0\($0)" })
+        scene.cluster.hook.outcome = { _ in .tokenRefused }
+        try scene.write("hello", to: group)
+        scene.cluster.pass(.seconds(10))
+        let body = try scene.cluster.ask(AdminRoutes.problems(), at: 0).body
+        let codes: [String] = try Problem.decodeList(body).map(\.code)
+        #expect(codes.contains("push_failing") == (count == 3))
+    }
+
     private mutating func failures() throws -> [String] {
         try Problem.decodeList(try cluster.ask(AdminRoutes.problems(), at: 1).body)
             .filter { $0.code == "push_failing" }.map(\.what)

@@ -194,20 +194,6 @@ struct PushServiceTests {
         #expect(scene.cluster.hook.notices.count { $0.token == "740f" } == 1)
     }
 
-    @Test func `a delivery to one environment removes no token of the other`() throws {
-        var scene = try Self.scene(sandboxKeyID: "S")
-        let body = #"{"provider":"apns","token":"740f","environment":"sandbox"}"#
-        try scene.cluster.perform("PUT /v1/devices/2/push", body, by: scene.ben)
-        let other = try scene.person(token: "good")
-        let group = try scene.group(of: [scene.ben, other])
-        scene.cluster.hook.outcome = { $0.token == "good" ? .delivered : .tokenRefused }
-        for text in ["one", "two", "three"] {
-            try scene.write(text, to: group)
-            scene.cluster.pass(.seconds(4))
-        }
-        #expect(scene.cluster.hook.notices.count { $0.token == "740f" } == 3)
-    }
-
     @Test func `a request that hangs delays no other device of its chat`() throws {
         var scene = try Self.scene()
         let group = try scene.group(tokens: ["hangs", "good"])
@@ -246,8 +232,8 @@ struct PushServiceTests {
         #expect(scene.cluster.hook.delivered.count == 8)
     }
 
-    @Test(arguments: [(PushAnswer.Outcome.dead, 1), (.rejected, 2), (.tokenRefused, 2)])
-    func `while nothing gets through, only a dead token is removed`(
+    @Test(arguments: [(PushAnswer.Outcome.dead, 1), (.rejected, 2), (.tokenRefused, 1)])
+    func `a dead or refused token is not tried again at once`(
         outcome: PushAnswer.Outcome, count: Int
     ) throws {
         var scene = try Self.scene()
@@ -259,7 +245,7 @@ struct PushServiceTests {
         #expect(scene.cluster.hook.notices.count == count)
     }
 
-    @Test func `a refused token is removed once another one has got through`() throws {
+    @Test(.needsOptimizer) func `a refused token stays, and is tried again after an hour`() throws {
         var scene = try Self.scene()
         let group = try scene.group(tokens: ["bad", "good"])
         scene.cluster.hook.outcome = { $0.token == "bad" ? .tokenRefused : .delivered }
@@ -268,6 +254,11 @@ struct PushServiceTests {
             scene.cluster.pass(.seconds(4))
         }
         #expect(scene.cluster.hook.notices.map(\.token).sorted() == ["bad", "good", "good"])
+        scene.cluster.pass(.seconds(3_600))
+        scene.cluster.hook = TestHook()
+        try scene.write("three", to: group)
+        scene.cluster.pass(.seconds(4))
+        #expect(scene.cluster.hook.delivered.map(\.token).sorted() == ["bad", "good"])
     }
 
     @Test func `a notice that must wait for 15 minutes silences neither its chat nor others`()
