@@ -51,6 +51,38 @@ test("a goaway to a plain address leads back into the tunnel", async () => {
   assert.deepEqual(opened, Array(2).fill("ws://localhost:8081/v1/socket"));
 });
 
+test("a client whose home is out of reach keeps its session", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const opened = [];
+  globalThis.WebSocket = class {
+    constructor(url) {
+      opened.push(url);
+      const isHome = url.startsWith("wss:");
+      setImmediate(() => (isHome ? this.onclose({ code: 1006 }) : this.onopen()));
+    }
+
+    send(text) {
+      const answer = (frame) => setImmediate(() => this.onmessage({ data: JSON.stringify(frame) }));
+      const { op, id } = JSON.parse(text);
+      if (op === "ping") answer({ op: "pong", time: Date.now() });
+      if (op !== "hello") return;
+      answer({ op: "welcome", id, time: Date.now(), heartbeat_ms: 30_000 });
+      answer({ op: "goaway", reason: "ring", url: safe[0] });
+    }
+
+    close() {}
+  };
+  const account = new Account({ urls: ["http://localhost:8081"], store });
+  const connection = new Connection({ account, hello: {}, report: () => {} });
+  connection.start();
+  for (let second = 0; second < 200; second++) {
+    await new Promise((resolve) => setImmediate(resolve));
+    context.mock.timers.tick(1000);
+  }
+  connection.stop();
+  assert.deepEqual(opened, ["ws://localhost:8081/v1/socket", "wss://n3.chat.example/v1/socket"]);
+});
+
 test("no password or token goes to a node that refuses plain text", async (context) => {
   const asked = [];
   let isTrusted = false;
