@@ -155,7 +155,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A node's request to the app's check of messages has failed in the last 10 s, or in the last hour with no answer since."
         case .bucketFailing:
             "A request to the bucket for old attachments has failed, or found an object missing or wrong, with no success for 10 s. It also appears if a lifecycle rule of the bucket deletes objects, if copying stands still for a day, or if only some groups use the bucket. It is critical if files that have left the disks are missing, wrong or expiring."
-        case .hookParked: "A hook has failed, or has refused one event, for 10 minutes."
+        case .hookParked:
+            "A hook has failed, or has refused one event, for 10 minutes, or it is that far behind."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
         case .mailFailing:
@@ -315,8 +316,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Check the service, its lifecycle rules, the secret `bucket` and the node's firewall."
                 + " Then run `clusterctl bucket check`."
         case .hookParked:
-            "Repair the service at the hook's URL. The node tries again every 5 minutes."
-                + " To give up an event that the problem names, let the service answer 2xx to it."
+            "Repair the service at the hook's URL, or make it faster. The node tries again"
+                + " every 5 minutes. To give up an event that the problem names, let the service"
+                + " answer 2xx to it."
         case .pushFailing:
             "Check the section `push`, the service's secret, and the node's clock and firewall."
                 + " Then try `clusterctl push test`."
