@@ -494,6 +494,11 @@ check("a key manages a chat by the app's ids, without being a member", async () 
   await backEnd.post(id, { text: "Shipped" });
   await backEnd.post(id, { text: "Thanks" }, { onBehalfOf: user });
   assert.deepEqual((await asa.messages.list(chat)).map(({ from }) => from), [bot, asa.user]);
+  await backEnd.removeMember(id, ben.user);
+  await backEnd.changeChat(id, { frozen: true });
+  await shows(asa, "chats", () => asa.chats.get(chat)?.frozen, true);
+  const late = backEnd.post(id, { text: "One more thing" }, { onBehalfOf: user });
+  await assert.rejects(late, { code: "not_allowed" });
   assert.equal(await backEnd.deleteAllFrom(id, user), 1);
   await Promise.all([next(asa, "removed"), backEnd.deleteChat(id)]);
   await assert.rejects(backEnd.fetchChat(id), { code: "not_found" });

@@ -151,6 +151,10 @@ class Tour(Scene):
         call(call.key, f"POST {imported}/import", {"entries": entries})
         call(call.key, f"PATCH {imported}", {"data": {"items": [{"count": 2}], "paid": True}})
         assert {"data", "external"} <= call(call.key, f"GET {imported}").keys()
+        as_owner = {"On-Behalf-Of": self.anna["user"]}
+        call(call.key, f"PATCH {self.chat}", {"frozen": True}, **as_owner)
+        assert call(self.anna, f"GET {self.chat}")["frozen"]
+        call(call.key, f"PATCH {self.chat}", {"frozen": False}, **as_owner)
 
     def groups(self) -> None:
         call, anna, chat, cleo = self.call, self.anna, self.chat, self.cleo["user"]

@@ -91,6 +91,29 @@ class Apps(Check):
         expect(tab.button("Delete group")).to_have_count(0)
         self.examine(tab, "group-of-an-app")
 
+    def test_a_frozen_chat_offers_no_changes_until_it_is_opened_again(self):
+        depot = Bot("depot", "--may", "chats,read,write,members")
+        chat = self.anna.group("Order 8", self.mara)
+        seq = self.anna.send(chat, "At the door")
+        self.mara.change(chat, "react", seq, emoji="👍", on=True)
+        tab = self.log_in(self.anna, chat)
+        expect(tab.field).to_be_visible()
+        depot.call("PATCH", f"/v1/chats/{chat}", frozen=True)
+        expect(tab.page.locator(".limit")).to_have_text("This chat is closed.")
+        tab.expect_text("depot closed the chat")
+        expect(tab.field).to_be_hidden()
+        expect(tab.page.locator(".reaction")).to_be_disabled()
+        self.examine(tab, "frozen")
+        tab.messages.first.click(button="right")
+        items = tab.dialog.get_by_role("button")
+        expect(items.filter(has_text="Copy text")).to_be_visible()
+        for label in ("Reply", "Edit", "Pin", "Delete"):
+            expect(items.filter(has_text=label)).to_have_count(0)
+        tab.press("Escape")
+        depot.call("PATCH", f"/v1/chats/{chat}", frozen=False)
+        tab.expect_text("depot reopened the chat")
+        expect(tab.field).to_be_visible()
+
     def test_blank_names_count_as_empty_and_reactions_are_short(self):
         def as_stored_earlier(frame):
             text = json.dumps(frame).replace("Mara Oyelaran", r"\u3164\u2800\u0301")

@@ -12,7 +12,7 @@ public struct ConversationHead: Hashable, Sendable {
     /// so.
     public var isDeletable = false
     /// The settings that all members share. In chat lists, they have only the avatar, the expiry,
-    /// the app's own `data`, and whether the chat is sealed.
+    /// the app's own `data`, and whether the chat is sealed or frozen.
     @OnHeap public var groupSettings: GroupSettings?
     /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber

@@ -46,9 +46,12 @@ public enum MembershipBounds {
     /// The most chats of one user. Chat requests to the user and direct chats with deleted accounts
     /// do not count.
     public static let chatsMaximum = 10_000
+    /// The same for a bot, which may be in the chat of each of an app's orders. Deleting the bot
+    /// and syncing its list take time for each chat, so it has a limit too.
+    public static let botChatsMaximum = 250_000
     /// The most chats for which one user has personal settings or a chat request. The sizes of the
     /// largest answers rely on this limit. Beyond it, the oldest chat with a deleted account loses
-    /// its settings.
+    /// its settings. Only a bot can have more other chats, and it gets a refusal.
     public static let chatSettingsMaximum = chatsMaximum + RequestBound.chats.maximum
     public static let idempotencyKeyBytesMaximum = 64
     /// The most unexpired idempotency keys of one user. A further key is refused with

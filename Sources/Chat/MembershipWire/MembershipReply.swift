@@ -76,6 +76,8 @@ public enum MembershipRefusal: Hashable, Sendable {
     /// The user has left while forbidden to write, and cannot join through an invite until that
     /// silence ends.
     case silenced
+    /// The group chat is frozen, so only a server key changes its members or settings.
+    case frozen
     case limitReached
     case undecodable
     /// An operator has disabled the account.
@@ -178,6 +180,7 @@ extension MembershipRefusal: ByteCodable {
         case .keyConflict: writer.write(tag: 14)
         case .tooManyRequests(let user, let bound): writer.write(tag: 96, user, bound)
         case .access(let refusal): writer.write(tag: 97, refusal)
+        case .frozen: writer.write(tag: 252)
         }
     }
 
@@ -202,6 +205,7 @@ extension MembershipRefusal: ByteCodable {
         case 14: self = .keyConflict
         case 96: self = try reader.readCase(Self.tooManyRequests)
         case 97: self = .access(try reader.read())
+        case 252: self = .frozen
         case let tag: throw reader.unknown("membership refusal", tag: tag)
         }
     }

@@ -43,6 +43,10 @@ public struct RefusedCommand: Sendable {
     ///
     /// - Parameter answer: the answer to `limitQuery`; nil if there is none.
     public func reachedLimits(knowing answer: MembershipAnswer?) -> [ReachedLimit] {
+        if case .chatList(let list)? = answer, list.count >= Bounds.botChatsMaximum {
+            let unit = "chats; a key with the right chats acts in a chat without being a member"
+            return [ReachedLimit(of: .bot, Bounds.botChatsMaximum, unit)]
+        }
         let candidates = candidates
         guard let isFull = answer.flatMap(Self.isFull), let first = candidates.limits.first else {
             return candidates.limits
@@ -98,7 +102,9 @@ public struct RefusedCommand: Sendable {
         if let first = others.first {
             found.append(Self.chats(of: others.count == 1 ? .user(first) : .anotherUser))
         }
-        if !group.key.isEmpty { found.append(Self.keys(of: .caller)) }
+        if !group.key.isEmpty {
+            found.append(group.isByKey ? Self.keysOfServer : Self.keys(of: .caller))
+        }
         return (found, isMember && found.count > 1 ? .chatList(of: group.actor) : nil)
     }
 
@@ -134,6 +140,10 @@ public struct RefusedCommand: Sendable {
         if case .block = command.change {
             return ([ReachedLimit(of: .caller, Bounds.blockedMaximum, "blocked users")], nil)
         }
+        if case .setChat = command.change {
+            let unit = "chats with personal settings"
+            return ([ReachedLimit(of: .bot, Bounds.chatSettingsMaximum, unit)], nil)
+        }
         guard case .setData = command.change else { return ([sizeLimit], nil) }
         return ([ReachedLimit(of: .caller, Bounds.valuesMaximum, "values of own data")], nil)
     }
@@ -166,6 +176,10 @@ public struct RefusedCommand: Sendable {
     private static func keys(of holder: ReachedLimit.Holder) -> ReachedLimit {
         ReachedLimit(of: holder, Bounds.idempotencyKeysMaximum, "idempotency keys in 24 hours")
     }
+
+    private static let keysOfServer = ReachedLimit(
+        of: .caller, MembershipBounds.idempotencyKeysMaximum,
+        "idempotency keys in 24 hours; give the chat an external, which needs none")
 
     // MARK: Fields and roles
 

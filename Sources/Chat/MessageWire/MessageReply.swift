@@ -79,6 +79,8 @@ public enum MessageRefusal: Hashable, Error {
     case silenced(until: WallTime)
     /// Only admins and the owner may add messages.
     case adminsOnly
+    /// The group chat is frozen, so no member adds an entry or sends a signal.
+    case frozen
     /// The group chat is in slow mode, which limits how often a member may send. The unrelated
     /// `ExpiryCommand.releaseFiles`, which frees attachments, also gets this refusal while it has
     /// work left and must be sent again.
@@ -207,6 +209,7 @@ extension MessageRefusal: ByteCodable {
         case .wrongEpoch(let count): writer.write(tag: 97, count)
         case .attachmentUnseen(let id): writer.write(tag: 98, id)
         case .notInEpoch(let count): writer.write(tag: 150, count)
+        case .frozen: writer.write(tag: 252)
         }
     }
 
@@ -239,6 +242,7 @@ extension MessageRefusal: ByteCodable {
         case 97: self = .wrongEpoch(commitsCount: try reader.read())
         case 98: self = .attachmentUnseen(try reader.read())
         case 150: self = .notInEpoch(commitsCount: try reader.read())
+        case 252: self = .frozen
         case let tag: throw reader.unknown("message refusal", tag: tag)
         }
     }

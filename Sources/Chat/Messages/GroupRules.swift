@@ -60,6 +60,8 @@ extension GroupRules: ByteCodable {
 }
 
 extension ChatState {
+    var isFrozen: Bool { groupRules?.read { $0.settings.isFrozen == true } ?? false }
+
     /// Why the member with this index in `members` cannot write at log time `time`; nil if they
     /// can.
     ///
@@ -72,6 +74,7 @@ extension ChatState {
         let user: UserID = members[member].user
         let isRestricted: Bool = isMessage && members[member].role == .member
         return groupRules?.read { rules -> MessageRefusal? in
+            if rules.settings.isFrozen == true { return .frozen }
             if let end = rules.silences[user], time < end { return .silenced(until: end) }
             return isRestricted ? rules.refusalOfMessage(by: user, at: time) : nil
         }

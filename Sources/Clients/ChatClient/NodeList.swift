@@ -51,6 +51,7 @@ actor NodeList {
         var backoff = Backoff(minimum: .milliseconds(100), maximum: .seconds(2))
         // Why each node has not answered, since the last node that did.
         var unanswered: [String] = []
+        var isRetry = false
         while !Task.isCancelled {
             var delay = Duration.zero
             let failure: ChatClientFailure
@@ -60,6 +61,7 @@ actor NodeList {
                 lastAnswered = nodes[index]
                 return answer
             } catch let report as ErrorReport {
+                if isRetry, call.succeedsIfGone, report.code == .notFound { return .noContent }
                 failure = .refused(report)
                 // The node may have stopped trusting this machine.
                 if [.notAllowed, .notReady].contains(report.code) { trusting.remove(nodes[index]) }
@@ -76,6 +78,7 @@ actor NodeList {
                 throw failure
             }
             index = (index + 1) % nodes.count
+            isRetry = true
             await pause(for: delay)
         }
         throw .cancelled

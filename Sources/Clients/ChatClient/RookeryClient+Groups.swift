@@ -1,3 +1,5 @@
+import ClientCore
+
 // The members, settings and invites of group chats.
 extension RookeryClient {
     public func members(of chat: ChatID) async throws(ChatClientFailure) -> MembersAnswer {
@@ -22,7 +24,8 @@ extension RookeryClient {
     /// Deletes a chat for all its members. A server key with the rights `chats` and `members` may
     /// do that. So may the owner of a group chat, if its `ConversationHead.isDeletable` is true.
     public func deleteChat(_ chat: ChatID) async throws(ChatClientFailure) {
-        try await perform("DELETE", "/v1/chats/\(chat.digits)")
+        let route = APIRoute("DELETE", Bytes("/v1/chats/\(chat.digits)"))
+        try await perform(route) { $0.succeedsIfGone = true }
     }
 
     /// Deletes all messages and reactions of one user, and returns their number. Admins may do

@@ -15,6 +15,9 @@ public struct HTTPCall: Hashable, Sendable {
     public var contentType = "application/json"
     /// The bytes of an attachment that are wanted.
     public var range: Range<Int>?
+    /// Whether a retry that gets `not_found` has succeeded, because the call deletes something and
+    /// an earlier attempt may have lost only its answer.
+    public var succeedsIfGone = false
 
     public init(_ route: APIRoute, body: Bytes = Bytes(), token: Bytes? = nil) {
         self.route = route
@@ -74,6 +77,9 @@ public struct HTTPAnswer: Hashable, Sendable {
     public let keepsConnection: Bool
     /// The fields of the request that have not taken effect.
     public let ignored: [String]
+
+    public static let noContent = HTTPAnswer(
+        status: 204, body: Bytes(), keepsConnection: true, ignored: [])
 
     public var isSuccess: Bool { status >= 200 && status < 300 }
 

@@ -54,6 +54,7 @@ struct Deletions: Caller {
     var deleted: [Chat] = []
     /// The chat of each marker in `deleted`.
     var gone: [ContentMarker: ChatID] = [:]
+    var freezing = FreezingChat()
     private var markersCount = 0
 
     /// Shorter than the timeout of other clients, because one slow call holds up all these users.
@@ -78,6 +79,7 @@ struct Deletions: Caller {
         // A deletion after the faults, so that each run checks each kind of content even if the
         // faults let nothing through.
         try deleteFullChat()
+        try checkFreezes()
         try checkDisks()
         try checkLastingChat()
         try checkHook()
@@ -96,12 +98,13 @@ struct Deletions: Caller {
         while cluster.hook.record.since == nil, step() {}
         try open(.group)
         try write(in: 0)
+        try openFreezingChat()
     }
 
     private mutating func act() throws(Violation) {
         guard living.count > 2 else { return try open(someFreeKind()) }
         let chat = 1 + random.below(living.count - 1)
-        switch random.below(24) {
+        switch random.below(28) {
         case 0..<3: try write(in: chat)
         case 3..<5: try reply(in: chat)
         case 5: try edit(in: chat)
@@ -113,6 +116,7 @@ struct Deletions: Caller {
         case 14: try write(in: 0)
         case 15..<20: try delete(chat)
         case 20..<23: if !deleted.isEmpty { try probe(random.choice(of: deleted), callsCount: 3) }
+        case 23..<27: try toggleFreeze()
         default: send(Request(AdminRoutes.purge()))
         }
     }

@@ -64,6 +64,7 @@ extension Schema {
             "avatar?": pictureID, "about?": about,
             "post?": choice(GroupSettings.Posting.self),
             "slow_s?": slowSeconds, "expire_s?": expireSeconds,
+            "frozen?": flag.noting("Members add no entries. Only a server key sets it."),
             "data?": appData,
         ])
 

@@ -102,6 +102,10 @@ extension GroupSettings {
             changed.data = new
             data = new.isEmpty ? nil : new
         }
+        if let new = change.isFrozen, new != (isFrozen ?? false) {
+            changed.isFrozen = new
+            isFrozen = new ? true : nil
+        }
         if change.isSealed, !isSealed { (changed.isSealed, isSealed) = (true, true) }
         return changed
     }

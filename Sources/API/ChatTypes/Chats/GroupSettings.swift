@@ -25,6 +25,9 @@ public struct GroupSettings: Hashable, Sendable {
     /// Whether the chat is end-to-end encrypted, and so takes only ciphertext. This is chosen at
     /// its creation and never changes.
     public var isSealed = false
+    /// Whether the group chat is closed: only server keys that manage all chats add entries to it.
+    /// It needs `Feature.frozenChats`.
+    public var isFrozen: Bool?
 
     /// The app's data. In a `GroupEdit` it has the fields to merge, and everywhere else the whole
     /// object. A direct chat can have it too.
@@ -53,6 +56,11 @@ extension GroupSettings {
         self.isSealed = isSealed
     }
 
+    public init(isFrozen: Bool) {
+        self.init()
+        self.isFrozen = isFrozen
+    }
+
     public init(data: AppData?) {
         self.init()
         self.data = data
@@ -71,7 +79,8 @@ extension GroupSettings: ByteCodable {
         if expireSeconds != nil || isSealed {
             writer.write(tag: ByteWriter.additionTag, expireSeconds, isSealed)
         }
-        writer.write(avatar, about, posting, slowSeconds)
+        writer.write(added: .frozenChat, isFrozen, before: avatar)
+        writer.write(about, posting, slowSeconds)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -81,6 +90,8 @@ extension GroupSettings: ByteCodable {
             reader = ahead
         }
         if try reader.skipAdditionTag() { (expireSeconds, isSealed) = try reader.readFields() }
-        (avatar, about, posting, slowSeconds) = try reader.readFields()
+        let (frozen, picture): (Bool?, String?) = try reader.read(added: .frozenChat)
+        (isFrozen, avatar) = (frozen, picture)
+        (about, posting, slowSeconds) = try reader.readFields()
     }
 }

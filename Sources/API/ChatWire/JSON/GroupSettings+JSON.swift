@@ -9,6 +9,7 @@ extension GroupSettings {
         json.member("slow_s", ifAny: slowSeconds.map { UInt64($0) })
         json.member("expire_s", ifAny: expireSeconds.map { UInt64($0) })
         json.member("sealed", ifTrue: isSealed)
+        if let isFrozen { json.member("frozen", isFrozen) }
         json.member("data", document: data?.json)
     }
 
@@ -25,7 +26,7 @@ extension GroupSettings {
         let isGiven: KeyValuePairs<String, Bool> = [
             "avatar": avatar != nil, "about": about != nil, "post": posting != nil,
             "slow_s": slowSeconds != nil, "expire_s": expireSeconds != nil, "sealed": isSealed,
-            "data": data != nil,
+            "frozen": isFrozen != nil, "data": data != nil,
         ]
         return isGiven.filter(\.value).map(\.key)
     }
@@ -34,6 +35,7 @@ extension GroupSettings {
         try self.init(ofNewGroup: fields)
         expireSeconds = try fields.optionalNumber("expire_s").map { UInt32(clamping: $0) }
         isSealed = try fields.optionalFlag("sealed") ?? false
+        isFrozen = try fields.optionalFlag("frozen")
         data = try fields.appData()
     }
 }

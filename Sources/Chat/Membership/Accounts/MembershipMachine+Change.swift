@@ -93,6 +93,11 @@ extension MembershipMachine {
         var settings = before
         settings.apply(change)
         guard settings != before else { return .recorded }
+        if hasBotLimits(index), users[index].settings[chat] == nil,
+            users[index].settings.count >= MembershipBounds.chatSettingsMaximum
+        {
+            return .refused(.limitReached)
+        }
         users[index].settings[chat] = settings == ChatSettings() ? nil : settings
         if settings.mutedUntil != before.mutedUntil {
             tell(index, .muted(chat, until: settings.mutedUntil), into: &effects)

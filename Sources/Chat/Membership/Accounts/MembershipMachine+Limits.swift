@@ -26,9 +26,17 @@ extension MembershipMachine {
             users[index].chats.count - users[index].exemptChats.count
             - MembershipBounds.chatsMaximum
         guard version != MembershipSnapshot.firstVersion, excess >= 0 else { return true }
+        if hasBotLimits(index) {
+            return excess < MembershipBounds.botChatsMaximum - MembershipBounds.chatsMaximum
+        }
         // The list is at the limit, but the chat requests in it do not count.
         let user = users[index]
         return excess < user.settings.count { $0.value.request != nil && !user.isExempt($0.key) }
+    }
+
+    /// Whether the user is a bot, which can be in more chats than a person.
+    func hasBotLimits(_ index: Int) -> Bool {
+        format.has(.manyChatsForBots) && apps.isBot(user(at: index))
     }
 
     /// Whether the user has room to accept this chat request. An exempt direct chat stays exempt

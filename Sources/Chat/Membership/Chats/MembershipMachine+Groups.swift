@@ -27,7 +27,11 @@ extension MembershipMachine {
         case (.edit(let new), .notAllowed?) where new.isOnlyData && chats[index].kind == .direct:
             return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
-        case (.edit(let new), nil): return edit(index, new, by: actor, into: &effects)
+        case (.edit(let new), nil):
+            guard !isFrozen(index, for: acting) || passesFreeze(new, in: index) else {
+                return .refused(.frozen)
+            }
+            return edit(index, new, by: actor, into: &effects)
         case (.silence(let user, let end, let role), nil):
             return silence(user, until: end, role: role, in: index, by: acting, into: &effects)
         case (.ban(let user), nil): return ban(user, from: index, by: acting, into: &effects)
@@ -49,6 +53,12 @@ extension MembershipMachine {
         return role == .member ? .notAllowed : nil
     }
 
+    /// Whether a freeze keeps the actor from changing the chat's members or settings. Ask only
+    /// when the command would change something, so that a retry still gets its first answer.
+    func isFrozen(_ index: Int, for actor: ChatActor) -> Bool {
+        chats[index].extras.settings.isFrozen == true && !actor.isKey
+    }
+
     /// Whether the user may set when messages expire in a direct chat. The user must be allowed to
     /// write in it. Since format 4 the other member must be allowed too. Otherwise the user could
     /// block the other member, and then set an expiry that this member cannot turn off.
@@ -60,6 +70,16 @@ extension MembershipMachine {
             ($0.user == user || format.has(.mutualExpiry))
                 && marks(of: $0, in: chat).contains(.unheard)
         }
+    }
+
+    /// Whether an admin may make this edit in a frozen chat. It must change nothing, or have
+    /// `frozen` or `data`, which the gateway accepts only from server keys.
+    private func passesFreeze(_ edit: GroupEdit, in index: Int) -> Bool {
+        if edit.settings.isFrozen != nil || edit.settings.data != nil { return true }
+        var settings = chats[index].extras.settings
+        let changed = settings.apply(edit.settings)
+        let keepsTitle: Bool = edit.title?.utf8.elementsEqual(chats[index].title.utf8) ?? true
+        return keepsTitle && changed == GroupSettings()
     }
 
     /// Changes the title or the settings. Values that stay the same add no change to the outbox.
@@ -94,6 +114,9 @@ extension MembershipMachine {
         guard exists(user, besides: index) else { return .refused(.notFound) }
         guard let member = chats[index].memberIndex(of: user) else { return .refused(.notMember) }
         let wanted = end.milliseconds == 0 ? nil : end
+        if isFrozen(index, for: actor), wanted != chats[index].extras.silences[user] {
+            return .refused(.frozen)
+        }
         if wanted != nil {
             // Only ordinary members can be silenced. An admin could end their own silence, and
             // nobody could end that of the owner.
@@ -138,6 +161,7 @@ extension MembershipMachine {
             guard user != actor.user, let own = chats[index].role(of: actor),
                 mayRemove(role, by: own)
             else { return .refused(.notAllowed) }
+            guard !isFrozen(index, for: actor) else { return .refused(.frozen) }
         }
         let isNew = format.has(.reportedChanges) && chats[index].extras.bans[user] == nil
         if chats[index].extras.bans[user] == nil {

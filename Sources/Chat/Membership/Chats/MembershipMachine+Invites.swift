@@ -62,6 +62,7 @@ extension MembershipMachine {
         if let refusal = chats[index].extras.refusal(of: user, at: applied.time) {
             return .refused(refusal)
         }
+        guard !isFrozen(index, for: ChatActor(user)) else { return .refused(.frozen) }
         let reply = admit(
             ChatMember(user: user, role: .member), to: index, by: user, into: &effects)
         if case .refused = reply { return reply }

@@ -23,6 +23,7 @@ extension MembershipMachine {
         guard chats[index].kind == .group else { return .refused(.notAllowed) }
         guard let member = chats[index].memberIndex(of: user) else {
             guard adding != .never else { return .refused(.notAllowed) }
+            guard !isFrozen(index, for: actor) else { return .refused(.frozen) }
             return add(
                 user, role: role ?? .member, to: index, by: actor, asking: adding == .asking,
                 into: &effects)
@@ -38,6 +39,7 @@ extension MembershipMachine {
         guard actorRole == .owner, user != actor.user || actor.isKey else {
             return .refused(.notAllowed)
         }
+        guard !isFrozen(index, for: actor) else { return .refused(.frozen) }
         if role == .owner, let owner = chats[index].owner {
             giveRole(.admin, to: owner, in: index, by: actor.user, into: &effects)
         }
@@ -123,6 +125,7 @@ extension MembershipMachine {
         guard user == actor.user || mayRemove(role, by: actorRole) else {
             return .refused(.notAllowed)
         }
+        guard user == actor.user || !isFrozen(index, for: actor) else { return .refused(.frozen) }
         return remove(at: member, from: index, as: .leave(user), by: actor.user, into: &effects)
     }
 

@@ -3,13 +3,19 @@ internal import MembershipWire
 
 // Answers the queries that a call needs if there are several membership groups.
 extension MembershipMachine {
+    /// All chats of a bot may not fit into an answer, so it has only as many as a person can have.
+    private func chatsForAnswer(of index: Int) -> [ChatID] {
+        let all: [ChatID] = users[index].boundedChats
+        return hasBotLimits(index) ? Array(all.suffix(MembershipBounds.chatSettingsMaximum)) : all
+    }
+
     func answer(partition query: PartitionQuery) -> MembershipAnswer {
         switch query {
         case .timeline: .timeline(restores.timeline)
         case .facts(let questions): .partition(.facts(questions.map(facts(for:))))
         case .progress(let consequences): .partition(progress(of: consequences))
         case .chats(let user):
-            .partition(.chats(index(of: user).map { users[$0].boundedChats } ?? []))
+            .partition(.chats(index(of: user).map(chatsForAnswer(of:)) ?? []))
         case .group(let candidates, let members, let isSealed):
             .partition(.group(group(among: candidates, of: members, isSealed: isSealed).map(found)))
         case .blockers(let user, let others):

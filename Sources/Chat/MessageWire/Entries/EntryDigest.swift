@@ -174,6 +174,7 @@ public enum EntryDigest {
                 add("slow_s", text: settings.slowSeconds.map { "\($0)" })
                 add("expire_s", text: settings.expireSeconds.map { "\($0)" })
                 add("sealed", text: settings.isSealed ? "true" : nil)
+                add("frozen", text: settings.isFrozen.map { "\($0)" })
                 add("data", settings.data?.json)
             case .banned: add("banned", text: "true")
             case .chatDeleted: add("chat_deleted", text: "true")

@@ -106,6 +106,8 @@ extension ChatState {
         _ rules: MessageRules
     ) -> MessageRefusal? {
         let action = amending.amendment.action
+        // This also stops deletions, or a member could take away the evidence for a complaint.
+        if isFrozen, !admitsKey(with: post) { return .frozen }
         // A `reactor` is another user whose reaction the sender removes.
         if post.reactor != nil { return amending.isAdmin ? nil : .notAllowed }
         guard let member, action == .delete || !admitsKey(with: post) else {

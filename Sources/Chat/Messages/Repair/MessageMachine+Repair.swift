@@ -104,6 +104,7 @@ extension ChatState {
             posting: image.settings.posting ?? .all, slowSeconds: image.settings.slowSeconds ?? 0)
         wanted.expireSeconds = image.settings.expireSeconds ?? 0
         wanted.isSealed = image.settings.isSealed
+        wanted.isFrozen = image.settings.isFrozen ?? false
         wanted.data = image.settings.data ?? .empty
         let difference = settings.apply(wanted)
         if difference != GroupSettings() { steps.append(.settings(difference)) }

@@ -44,7 +44,10 @@ struct CreateAttachment: Operation {
         upload = Upload(
             owner: request.user, name: Bytes(body.name), type: Bytes(body.type),
             bytesCount: UInt32(body.size))
-        quotaBytes = UInt64(limits.quotaBytes)
+        // The quota is sized for one person, and an app's bot uploads for all of its chats.
+        let isBot: Bool =
+            request.isFromKey && (request.serverKey?.bot ?? request.user) == request.user
+        quotaBytes = isBot ? UInt64.max : UInt64(limits.quotaBytes)
     }
 
     func start() -> Step { .makeSecret }

@@ -17,6 +17,7 @@ extension ErrorReport {
         case .notFound: self.init(.notFound, "chat not found")
         case .silenced(let end): self.init(.notAllowed, "the user is silenced until \(end)")
         case .adminsOnly: self.init(.notAllowed, "only admins may post in this group")
+        case .frozen: self.init(.notAllowed, "the chat is frozen")
         case .tooSoon(let wait):
             let limit = ReachedLimit(of: .chat, 1, "message of a member in slow_s seconds")
             self.init(
@@ -129,6 +130,7 @@ extension ErrorReport {
         case .notMember: self.init(.notMember, "the user is not a member")
         case .banned: self.init(.notAllowed, "the user is banned from this group")
         case .silenced: self.init(.notAllowed, "the user is silenced in this group")
+        case .frozen: self.init(.notAllowed, "the chat is frozen")
         case .limitReached:
             let limits = command?.reachedLimits(knowing: nil) ?? [RefusedCommand.sizeLimit]
             self.init(.limitReached, limits.message)

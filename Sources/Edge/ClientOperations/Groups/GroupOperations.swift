@@ -40,6 +40,15 @@ struct EditGroup: Operation {
         edit.title = edit.title?.asShownName
         expireSeconds = edit.settings.expireSeconds
         try request.check(edit.settings.data, needing: .members)
+        if edit.settings.isFrozen != nil {
+            guard request.isKey(with: .members) else {
+                throw ErrorReport(
+                    .notAllowed, in: "frozen", "needs a server key with the right members")
+            }
+            guard request.format.has(.frozenChats) else {
+                throw .invalidField("frozen", "cannot be set until the upgrade is finished")
+            }
+        }
         command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
         mayBeDirect =

@@ -129,7 +129,10 @@ extension OperationRequest {
         if app.time != nil { try require(.import) }
         var chat: AppChat
         switch command {
-        case .createGroup(let group):
+        case .createGroup(var group):
+            // The external id finds the chat again. An idempotency key would only use up the
+            // creator's allowance for a day.
+            if app.external != nil { group.key = Bytes() }
             chat = AppChat(.group(group), external: app.external, time: app.time)
             // If the external id belongs to a group chat without members, a new group chat normally
             // takes the id over. An import, which has a `time`, keeps the old chat, and so does a

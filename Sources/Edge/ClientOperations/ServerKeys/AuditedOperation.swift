@@ -76,7 +76,7 @@ extension AuditedOperation {
     /// The fields of a body that the audit log records. They say what a moderator did, and contain
     /// no text that a user wrote.
     private static let recordedMembers: [StaticString] = [
-        "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
+        "role", "silenced_until", "disabled", "post", "slow_s", "frozen", "dry_run",
     ]
 
     /// The route, with the request's number in place of each `{id}`. Other parameters, such as

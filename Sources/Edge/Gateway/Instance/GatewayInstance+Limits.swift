@@ -12,18 +12,36 @@ extension GatewayInstance {
             || sessions.connections(of: user).count { connections.contains($0) } < maximum
     }
 
-    /// Counts a request against the rates of its connection, its address and its session's user.
+    /// Counts a frame against the rates of its connection, its address and its session's user. The
+    /// rate of a connection is sized for one person, so it does not stop a server key.
     mutating func countRequest(of connection: ConnectionID) -> RateLimit.Verdict {
-        let now = now.monotonic
-        let verdict = connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
+        var verdict = countOwnRate(of: connection)
+        if verdict != .passed, sockets[connection]?.keyName != nil { verdict = .passed }
         return countShared(of: connection, after: verdict)
     }
 
-    /// Counts an HTTP request like `countRequest(of:)`. A proxy sends the requests of many clients
-    /// over one connection, so there each client has its own rate.
+    /// Counts an HTTP request like `countRequest(of:)`.
     mutating func count(_ request: HTTPRequest, on connection: ConnectionID) -> RateLimit.Verdict {
+        var verdict = countOwnRate(of: request, on: connection)
+        // The key is hashed only after a refusal, so that users' requests cost no more.
+        if verdict != .passed, let key = serverKey(of: request), logIns.knows(key) {
+            verdict = .passed
+        }
+        return countShared(of: connection, after: verdict)
+    }
+
+    private mutating func countOwnRate(of connection: ConnectionID) -> RateLimit.Verdict {
+        let now = now.monotonic
+        return connections.update(connection) { $0.rate.pass(at: now) } ?? .passed
+    }
+
+    /// A proxy sends the requests of many clients over one connection, so there each client has its
+    /// own rate.
+    private mutating func countOwnRate(
+        of request: HTTPRequest, on connection: ConnectionID
+    ) -> RateLimit.Verdict {
         guard proxiesCount(of: connection) > 0, settings.messagesPerSecond > 0 else {
-            return countRequest(of: connection)
+            return countOwnRate(of: connection)
         }
         let client: ProxiedRates.Client =
             switch verifyToken(of: request, on: connection) {
@@ -32,7 +50,7 @@ extension GatewayInstance {
             }
         let (settings, now) = (settings, now.monotonic)
         let verdict = exchanges.update(connection) { $0.rates.pass(client, settings, at: now) }
-        return countShared(of: connection, after: verdict ?? .passed)
+        return verdict ?? .passed
     }
 
     /// Counts a request against the rates of its address and its session's user.

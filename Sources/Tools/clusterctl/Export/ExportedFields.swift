@@ -37,7 +37,7 @@ struct ExportedFields {
     /// `about`, `avatar` and `data`.
     static let chat = ExportedFields(names: [
         "chat", "kind", "title", "users", "head", "ord", "members_count", "members_version",
-        "sealed", "post", "slow_s", "expire_s", "pins", "active",
+        "sealed", "frozen", "post", "slow_s", "expire_s", "pins", "active",
         // The user's own state.
         "role", "read", "unread", "mentions", "replies_unread", "replies_mentions", "unread_more",
         "recount", "muted_until", "notify", "pinned", "archived", "hidden_through", "until_message",

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 /// User 4 is the bot of a key with the right `chats`.
@@ -98,6 +99,40 @@ struct ManagedGroupTests {
         var bans = UserTimes()
         bans[UserID(2)] = WallTime(milliseconds: registry.now)
         #expect(try registry.ask(.privacy(.bansForKey(of: ChatID(1)))) == .bans(bans))
+    }
+
+    @Test("change only by the key while they are frozen, except that members leave")
+    mutating func frozen() throws {
+        _ = try registry.group(by: 1, [2])
+        try change(.createInvite(Invite(secret: Self.secret, terms: InviteTerms()), key: ""))
+        try change(.edit(GroupEdit(settings: GroupSettings(isFrozen: true))))
+        let (ben, cleo) = (UserID(2), UserID(3))
+        let changes: [GroupCommand.Change] = [
+            .setMember(cleo, role: nil), .setMember(ben, role: .admin), .removeMember(ben),
+            .ban(ben), .silence(ben, until: WallTime(milliseconds: .max), role: nil),
+            .edit(GroupEdit(title: "Pay me")),
+            .edit(GroupEdit(settings: GroupSettings(expireSeconds: 1))),
+        ]
+        for one in changes { #expect(try registry.group(one, by: 1) == .refused(.frozen)) }
+        #expect(try registry.remove(2, by: 1) == .refused(.frozen))
+        #expect(try registry.group(.join(Self.secret), by: 3) == .refused(.frozen))
+        #expect(try registry.group(.edit(GroupEdit(title: "Rooks")), by: 1) != .refused(.frozen))
+        _ = try registry.remove(2, by: 2)
+        #expect(try change(.setMember(cleo, role: nil)) == "1o 3m")
+        _ = try registry.group(.edit(GroupEdit(settings: GroupSettings(isFrozen: false))), by: 1)
+        _ = try registry.remove(3, by: 1)
+        #expect(try registry.roster() == "1o")
+    }
+
+    @Test(
+        "can have one bot in more chats than a person, from format 8 on", .needsOptimizer,
+        arguments: [ClusterFormat.seventh, .eighth])
+    mutating func manyChats(format: ClusterFormat) throws {
+        registry.rules.version = MachineRules.newestVersion(in: format)
+        for _ in 0..<MembershipBounds.chatsMaximum { try create([1, 4]) }
+        #expect(try create([1]) == .refused(.limitReached))
+        let isRefused: Bool = try create([2, 4]) == .refused(.limitReached)
+        #expect(isRefused == (format == .seventh))
     }
 
     @Test("do not include direct chats")

@@ -78,6 +78,48 @@ struct GroupRuleTests {
         #expect(try group.post(by: 3).seq == 8)
     }
 
+    @Test("a freeze stops every member, but no retry and no key", arguments: [false, true])
+    func frozen(isFlushed: Bool) throws {
+        var group = try TestGroup.counting()
+        try group.next(.role(UserID(2), .admin))
+        let id = group.freshID()
+        #expect(try group.post(by: 3, id: id).seq == 3)
+        try group.next(.settings(GroupSettings(isFrozen: true)))
+        try group.restart(isFlushed: isFlushed)
+        #expect(try group.listed(for: 3).details?.settings?.isFrozen == true)
+        let actions: [Amendment.Action] = [.edit, .delete, Self.reaction, .pin(isOn: true)]
+        for user: UInt64 in [1, 2, 3] {
+            #expect(try group.post(by: user) == .refused(.frozen))
+            #expect(try group.signal(by: user) == .refused(.frozen))
+            for action in actions {
+                #expect(try group.amend(action, of: 3, by: user) == .refused(.frozen))
+            }
+        }
+        #expect(try group.post(by: 3, id: id).seq == 3)
+
+        var extras = MessageExtras()
+        extras.key = "shop"
+        #expect(try group.send(MessageBody(text: "closed"), extras, by: 9).seq == 5)
+        extras = MessageExtras(amendment: Amendment(.delete, of: SequenceNumber(3)))
+        extras.key = "shop"
+        #expect(try group.send(MessageBody(text: ""), extras, by: 9).seq == 6)
+        try group.next(.settings(GroupSettings(isFrozen: false)))
+        #expect(try group.post(by: 3).seq == 8)
+    }
+
+    @Test("a repair freezes and opens a group as its image says")
+    func frozenByRepair() throws {
+        var group = try TestGroup(users: [1])
+        let owner = [ChatMember(user: UserID(1), role: .owner)]
+        var image = ChatImage(kind: .group, history: .all, title: "", members: owner)
+        image.settings.isFrozen = true
+        _ = try group.change(5, .repair(image))
+        #expect(try group.post(by: 1) == .refused(.frozen))
+        image.settings.isFrozen = nil
+        _ = try group.change(9, .repair(image))
+        #expect(try group.post(by: 1).posted != nil)
+    }
+
     @Test func `a notice says that its group has no title`() throws {
         var group = TestGroup()
         let members = [1, 2].map { ChatMember(user: UserID($0), role: .member) }

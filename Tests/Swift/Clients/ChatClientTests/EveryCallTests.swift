@@ -265,6 +265,9 @@ private struct Tour {
         try await bot.postSignal("packing", data: 3, in: chat, to: [ida])
         try await bot.post(OutgoingMessage("Shipped"), to: chat)
         #expect(try await anna.history(of: chat).map(\.from) == [bot.user])
+        try await bot.changeGroup(chat, GroupEdit(settings: GroupSettings(isFrozen: true)))
+        #expect(try await anna.chat(chat).groupSettings?.isFrozen == true)
+        #expect(try await failure { try await anna.send("Late", to: chat) }?.code == .notAllowed)
         try await bot.deleteChat(chat)
         #expect(try await bot.findChat(external: "order/7?") == nil)
     }

@@ -140,6 +140,7 @@ export class BackEnd {
     if (method === "POST") headers["Idempotency-Key"] = randomHex(32);
     let mayChooseID = method === "POST" && path.endsWith("/messages") && !body?.client_id;
     if (mayChooseID) body = { ...body, client_id: streamID ?? createClientID(this.#client.time) };
+    const isDeletion = method === "DELETE" && /^\/v1\/chats\/[^/]+$/.test(path);
     for (let attempt = 1; ; attempt += 1) {
       try {
         const answer = await endpoints.fetch(method, path, { body, token, headers });
@@ -152,6 +153,8 @@ export class BackEnd {
           mayChooseID = false;
           continue;
         }
+        // The earlier attempt may have deleted it, and lost only its answer.
+        if (isDeletion && attempt > 1 && error.code === "not_found") return {};
         const persists = streamID && !this.#client.isClosed;
         if (!error.isTemporary || (attempt >= BACK_END_ATTEMPTS_MAXIMUM && !persists)) throw error;
         await pause(error.after_ms ?? Math.min(250 * attempt, BACK_END_PAUSE_MILLISECONDS_MAXIMUM));

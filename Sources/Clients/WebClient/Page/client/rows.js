@@ -153,6 +153,7 @@ function rowAfterEntry(entry, row, { user, hasBlocked }) {
     const { data } = entry.settings;
     next.data = Object.keys(data).length > 0 ? data : undefined;
   }
+  if (entry.settings?.frozen !== undefined) next.frozen = entry.settings.frozen || undefined;
   // An own entry can move the read position.
   const mayHaveRead = isOwn && row.unread > 0;
   const mayMention = entry.target && ("mentions" in entry || "mention_all" in entry);

@@ -2,7 +2,7 @@
 import { showFailure } from "./dialogs.js";
 import { withScreens } from "./loader.js";
 import { addressOf, fullAddress } from "./routes.js";
-import { isAdminOf, writingLimit } from "./rules.js";
+import { isAdminOf, isFrozen, writingLimit } from "./rules.js";
 import { t } from "./texts.js";
 
 /** The actions that the user has the right to, as `{key, icon, label, run(point), isTool}`. */
@@ -12,7 +12,9 @@ export function messageActions(context, message) {
   const action = (key, name, label, work, isTool = false) => {
     return { key, icon: name, label, isTool, run: (point) => showFailure(() => work(point)) };
   };
-  const thread = context.openThread && !message.thread && (!deleted || message.replies) &&
+  const isOpen = !isFrozen(client, chat);
+  const thread = context.openThread && !message.thread &&
+    ((isOpen && !deleted) || message.replies) &&
     !hides("threads") &&
     action("T", "thread", t("Reply in thread"), () => context.openThread(seq), true);
   if (message.unsent || message.isPartial) return [];
@@ -32,8 +34,8 @@ export function messageActions(context, message) {
   const erase = () => withScreens((screens) => screens.openMessageDeletion(client, message));
   const readers = () => withScreens((screens) => screens.openReaders(client, message));
   return [
-    !hides("reactions") && action("+", "emoji", t("React"), react, true),
-    action("R", "reply", t("Reply"), () => context.reply(message), true),
+    isOpen && !hides("reactions") && action("+", "emoji", t("React"), react, true),
+    isOpen && action("R", "reply", t("Reply"), () => context.reply(message), true),
     thread,
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
     (isAdmin || isDirect) && action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
@@ -45,7 +47,7 @@ export function messageActions(context, message) {
     !isOwn && action("U", "person", t("Show profile"), () => showProfile(context, message.from)),
     isAdmin && message.reactions?.length > 0 && !hides("reactions") &&
       action("-", "emoji", t("Remove reactions"), moderate),
-    (isOwn || isAdmin) && action("Delete", "bin", t("Delete"), erase),
+    isOpen && (isOwn || isAdmin) && action("Delete", "bin", t("Delete"), erase),
     !isOwn && action("!", "flag", t("Report"), report),
   ].filter(Boolean);
 }

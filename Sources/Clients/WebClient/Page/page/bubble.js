@@ -12,6 +12,7 @@ import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
+import { isFrozen } from "./rules.js";
 import { StreamedText } from "./streamed-text.js";
 import { isFromCard } from "./surface.js";
 import { t } from "./texts.js";
@@ -240,7 +241,9 @@ export class Bubble {
       this.#reactions = new Reactions(this.#context.client);
       this.#refusal.before(this.#reactions.node);
     }
-    this.#reactions.draw(this.#item, { isReadOnly: this.#context.hides("reactions") });
+    const { client, timeline } = this.#context;
+    const isReadOnly = this.#context.hides("reactions") || isFrozen(client, timeline.chat);
+    this.#reactions.draw(this.#item, { isReadOnly });
     this.#isTabStop = null;
   }
 

@@ -133,7 +133,7 @@ function describeRole({ role, silenced_until: until }, names) {
   return t("made {names} {role}", { names, role: words });
 }
 
-function describeSettings({ avatar, about, post, slow_s: seconds, expire_s, data }) {
+function describeSettings({ avatar, about, post, slow_s: seconds, expire_s, frozen, data }) {
   const deeds = [
     avatar !== undefined && (avatar ? t("changed the picture") : t("removed the picture")),
     about !== undefined && (about ? t("changed the description") : t("removed the description")),
@@ -142,6 +142,7 @@ function describeSettings({ avatar, about, post, slow_s: seconds, expire_s, data
     seconds === 0 && t("turned slow mode off"),
     expire_s > 0 && t("set messages to disappear after {duration}", lifetimeOf({ expire_s })),
     expire_s === 0 && t("turned disappearing messages off"),
+    frozen !== undefined && (frozen ? t("closed the chat") : t("reopened the chat")),
   ].filter(Boolean);
   // Only the app knows what its `data` means.
   return enumerated(deeds) || (data === undefined ? t("changed the settings") : "");

@@ -3,8 +3,14 @@ import { partnerOf } from "./names.js";
 import { t } from "./texts.js";
 import { dateAndTime, duration } from "./times.js";
 
+/** The app has closed the chat, so no member adds or changes anything in it. */
+export function isFrozen(client, chat) {
+  return Boolean(client.chats.get(chat)?.frozen);
+}
+
+/** Whether the user has the powers of an admin, which rest while the chat is frozen. */
 export function isAdminOf(client, chat) {
-  return ["admin", "owner"].includes(client.chats.get(chat)?.role);
+  return ["admin", "owner"].includes(client.chats.get(chat)?.role) && !isFrozen(client, chat);
 }
 
 /** A channel is a group in which only admins may write. */
@@ -22,6 +28,9 @@ export function describeRules({ post, slow_s }) {
 
 /** @returns {any} What limits the user's own writing: `{text, isBlocked, isReader}`. */
 export function writingLimit(client, chat, silencedUntil) {
+  if (isFrozen(client, chat)) {
+    return { text: t("This chat is closed."), isBlocked: true, isReader: true };
+  }
   const partner = partnerOf(client.chats.get(chat) ?? {});
   if (partner && client.people.get(partner)?.deleted) {
     return { text: t("This account was deleted, so it gets no messages."), isBlocked: true };

@@ -28,11 +28,11 @@ export function openForwarding({ client, timeline }, { seq }) {
 
   /** @param {string} words */
   function draw(words) {
-    /** @type {{chat: string, request?: boolean, sealed?: boolean}[]} */
+    /** @type {{chat: string, request?: boolean, sealed?: boolean, frozen?: boolean}[]} */
     const rows = client.chats.list() ?? [];
     const handle = (row = {}) => partnerOf(row) && handleOf(client, partnerOf(row));
     const choices = rows
-      .filter((row) => !row.request && !row.sealed)
+      .filter((row) => !row.request && !row.sealed && !row.frozen)
       .filter((row) => includesText([chatTitle(client, row), handle(row)], words))
       .slice(0, FORWARDING_CHOICES_MAXIMUM)
       .map((row) => {
