@@ -311,6 +311,8 @@ def load_parts() -> Iterator[Part]:
         "seeds": "ROOKERY_LONG=1 scripts/test nodes import_again import_threads",
     }
     yield long("imports", "more seeds of imports, and large ones", imports)
+    orders = real_nodes("orders.py")
+    yield long("orders", "one key serves $ROOKERY_ORDERS or 20,000 orders while nodes die", orders)
     sealed = real_nodes("large_sealed_chat.py")
     yield long("sealed-chat", "a large sealed chat while leaders die", sealed)
     split = real_nodes("large_split.py")

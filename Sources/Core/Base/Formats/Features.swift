@@ -183,12 +183,17 @@ extension Feature {
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.
     @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
+    /// A server key can freeze a group chat, so that its members add no entries. Before, a group
+    /// chat had no such setting.
+    @inlinable public static var frozenChats: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }
     /// Nodes connect to each other with TLS and a pre-shared key, and other machines need TLS or a
     /// place in `trustedNetworks`. Before, all used plain text unless `tls.required` forbade it.
     @inlinable public static var keyedLinks: Self { Self(since: .eighth) }
+    /// A bot can be in many more chats than a person. Before, both had the same limit.
+    @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if
     /// they may see the user's presence. Before, `offline` and delivery receipts told them.
     @inlinable public static var presenceInRequests: Self { Self(since: .eighth) }

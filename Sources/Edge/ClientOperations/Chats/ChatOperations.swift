@@ -111,7 +111,10 @@ struct RemoveMember: Operation {
     /// log.
     let isOwnAffair: Bool
     private let isBan: Bool
-    /// Only a ban can succeed without a change. Removing somebody who is no member is refused.
+    /// A server may have lost the answer to its first attempt, so for a server key the removal of
+    /// somebody who is no member succeeds. This empty edit then finds the group's latest change.
+    /// Nil for a user's call.
+    private let emptyEdit: GroupCommand?
     private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -127,6 +130,7 @@ struct RemoveMember: Operation {
         } else {
             command = .removeMember(actor: request.user, chat: chat, user: user)
         }
+        emptyEdit = request.isFromKey ? request.groupCommand(.edit(GroupEdit()), in: chat) : nil
         if isOwnAffair || isByKey { settlement = Settlement(of: request.user, in: chat) }
     }
 
@@ -134,7 +138,11 @@ struct RemoveMember: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if let end { return settlement?.next(answer) ?? end }
-        hasChangedNothing = isBan && answer.isSettledAlready
+        if case .membership(.refused(.notMember)) = answer, let emptyEdit {
+            hasChangedNothing = true
+            return .ask(.decide(.group(emptyEdit)))
+        }
+        if isBan { hasChangedNothing = answer.isSettledAlready }
         end = answer.changedMembers
         return end.map { settlement?.start() ?? $0 }
     }

@@ -215,7 +215,7 @@ struct LogIns: Sendable {
     // MARK: - Server keys
 
     /// Whether the key was valid at its last use. That is enough to let its request have a large
-    /// body.
+    /// body, and exceed the rate of its connection.
     func knows(_ key: ServerKeyToken) -> Bool {
         knownKeys[key.hash].map { revoked.hasList(of: $0.user) && accepts($0) } ?? false
     }
