@@ -105,6 +105,7 @@ struct AddedFieldTests {
         case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)
         case .suspendedKey: (suspendedKey, .eighth)
+        case .frozenChat: (GroupSettings(isFrozen: true), .eighth)
         }
     }
 
