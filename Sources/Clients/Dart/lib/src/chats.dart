@@ -7,6 +7,7 @@ import 'live.dart';
 import 'marks.dart';
 import 'people.dart';
 import 'rows.dart';
+import 'sorted_rows.dart';
 import 'types.dart';
 
 /// The user's chats: the pinned ones first, then the most recent.
@@ -92,7 +93,7 @@ final class ChatList {
     for (final op in ['entry', 'gap', 'chat']) {
       _context.onFrame(op, _receive);
     }
-    _marks = Marks(_context, _outdate);
+    _marks = Marks(_context);
     _saver = Saver(_context, 'chats', _stored);
   }
 
@@ -103,7 +104,7 @@ final class ChatList {
 
   final Context _context;
   final Profiles _profiles;
-  final _rows = <String, Json>{};
+  final _rows = SortedRows();
 
   /// The chats that need their row from the cluster.
   final _stale = <String>{};
@@ -133,16 +134,7 @@ final class ChatList {
   final reset = Event<void>();
 
   /// The rows in the order of the list.
-  late final sorted = _context.live<List<ChatRow>>(() {
-    int rank(Json row) => row.flag('pinned') ? 0 : 1;
-    int compare(Json left, Json right) {
-      if (rank(left) != rank(right)) return rank(left) - rank(right);
-      final order = right.integer('active').compareTo(left.integer('active'));
-      return order != 0 ? order : ChatRow(left).chat.compareTo(ChatRow(right).chat);
-    }
-
-    return List.unmodifiable(_rows.values.toList()..sort(compare));
-  });
+  late final sorted = _context.live(() => _rows.sorted);
 
   /// The row of a chat.
   ChatRow? operator [](String chat) => _rows[chat] as ChatRow?;
@@ -165,11 +157,9 @@ final class ChatList {
     final row = this[chat];
     if (row == null) return;
     final seq = min(position ?? row.head, row.head);
-    // An app may mark whenever it draws, so a repeat must not change the list again.
     final place = thread == null ? chat : '$chat/$thread';
     final hasReplies = thread != 0 && row.json.integer('replies_unread') > 0;
-    if ((seq <= row.read && !hasReplies) || seq <= (_marks.read[place] ?? 0)) return;
-    _marks.markRead(place, seq);
+    if ((seq <= row.read && !hasReplies) || !_marks.markRead(place, seq)) return;
     if (thread == null) _keep(rowAfterRead(row.json, seq));
     _changed();
   }
@@ -244,6 +234,7 @@ final class ChatList {
 
   void _reset() {
     _rows.clear();
+    _stale.clear();
     _counted.clear();
     _marks.clear();
     _profiles.clear();
@@ -260,7 +251,7 @@ final class ChatList {
     final fetched = {for (final row in rows) row['chat']};
     for (final frame in frames) {
       final chat = frame['chat'] as String;
-      if (!fetched.contains(chat) && _rows.containsKey(chat)) continue;
+      if (!fetched.contains(chat) && _rows[chat] != null) continue;
       // The counts of a `chat` frame may be older than the answer, or newer.
       frame['op'] == 'chat' && frame['change'] != 'removed' ? _outdate(chat) : _apply(frame);
     }

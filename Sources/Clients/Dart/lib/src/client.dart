@@ -223,9 +223,11 @@ final class Rookery {
   }
 
   /// An id becomes a part of a key in the store, and so of a file's name.
-  static String _checked(String chat) => RegExp(r'^\d{1,20}$').hasMatch(chat)
-      ? chat
-      : throw ArgumentError.value(chat, 'chat', 'must be the id of a chat');
+  String _checked(String chat) {
+    _context.expectRunning();
+    if (RegExp(r'^\d{1,20}$').hasMatch(chat)) return chat;
+    throw ArgumentError.value(chat, 'chat', 'must be the id of a chat');
+  }
 
   Future<Unsent> _queue(String op, String chat, Json fields, [List<Upload> files = const []]) =>
       Future.sync(() => _sender.add({'op': op, 'chat': _checked(chat), ...fields}, files));

@@ -66,7 +66,7 @@ final class Context {
   /// Creates state for the app, whose stream ends with the client.
   Computed<T> live<T extends Object>(T Function() compute) {
     final value = Computed(compute);
-    ended.listen((_) => value.close());
+    connection.isOver ? value.close() : ended.listen((_) => value.close());
     return value;
   }
 

@@ -7,23 +7,27 @@ import 'types.dart';
 /// The positions that the cluster has yet to learn. They are sent one by one, so that a long list
 /// does not hold up messages.
 final class Marks {
-  /// The function learns of each read position that the cluster has answered.
-  Marks(this._context, this._onAnswered) {
+  /// Begins without marks.
+  Marks(this._context) {
     _context.connection.began.listen((_) => _job.schedule());
   }
 
   final Context _context;
-  final void Function(String chat) _onAnswered;
+
+  /// The read positions since the start, also those that are sent.
+  final _highest = <String, int>{};
   final _delivered = <String, int>{};
   late final _job = Job(_context, _send, delay: const Duration(milliseconds: 100));
 
   /// By place: a chat's id, then `/0` for only its main conversation, or `/SEQ` for one thread.
   final read = <String, int>{};
 
-  /// Moves a read position.
-  void markRead(String place, int seq) {
-    read[place] = max(seq, read[place] ?? 0);
+  /// Moves a read position. Returns false for a repeat, since an app may mark whenever it draws.
+  bool markRead(String place, int seq) {
+    if (seq <= (_highest[place] ?? 0)) return false;
+    read[place] = _highest[place] = max(seq, read[place] ?? 0);
     _job.schedule();
+    return true;
   }
 
   /// Moves the position up to which this device has a chat.
@@ -35,6 +39,7 @@ final class Marks {
   /// Forgets all positions, because their numbers may now mean other entries.
   void clear() {
     read.clear();
+    _highest.clear();
     _delivered.clear();
   }
 
@@ -58,7 +63,6 @@ final class Marks {
         if (error.code != 'not_found') _context.report(error);
       }
       if (pending[place] == seq) pending.remove(place);
-      if (isRead) _onAnswered(chat);
     }
   }
 }
