@@ -44,8 +44,9 @@ export async function fetchJSON(method, url, options = {}) {
     response = await fetch(url, { method, headers, body: encodeJSON(body), signal });
     answer = JSON.parse((await response.text()) || "{}");
   } catch (error) {
-    // This includes the error pages of proxies, which are not JSON.
-    throw RookeryError.offline(error.message);
+    // This includes the error pages of proxies, which are not JSON. Node.js names a wrong
+    // certificate only in the cause.
+    throw RookeryError.offline(error.cause?.message || error.message);
   } finally {
     clearTimeout(timer);
   }
