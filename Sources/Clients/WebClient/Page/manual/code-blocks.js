@@ -23,6 +23,7 @@ const GRAMMARS = {
   js: SCRIPT, jsx: SCRIPT, javascript: SCRIPT, ts: SCRIPT, json5: SCRIPT, html: SCRIPT,
   sh: SHELL, bash: SHELL,
   python: { comment: HASH_COMMENT, words: `${CONTROL_WORDS} def from with as and or not yield` },
+  dart: { comment: SLASH_COMMENT, words: `${CONTROL_WORDS} final void` },
   swift: {
     comment: SLASH_COMMENT,
     words: `${CONTROL_WORDS} let var func struct guard switch case catch throws`,
