@@ -1,0 +1,77 @@
+// The transport and the folder, against servers of this test on loopback.
+import 'dart:async';
+import 'dart:io';
+
+import 'package:rookery_client/rookery_client.dart';
+
+import 'testing.dart';
+
+const transport = IoTransport();
+
+/// Completes when the client has closed a connection that never got an answer.
+Future<void> expectClosed(String scheme, void Function(Uri url, Future<void> begun) use) async {
+  final server = await ServerSocket.bind(InternetAddress.loopbackIPv4, 0);
+  final begun = Completer<void>();
+  use(Uri.parse('$scheme://127.0.0.1:${server.port}/'), begun.future);
+  final socket = await server.first;
+  await socket
+      .forEach((_) => begun.isCompleted ? null : begun.complete())
+      .timeout(const Duration(seconds: 30));
+  socket.destroy();
+}
+
+Future<void> main() => runTests({
+      for (final scheme in ['http', 'https']) ...{
+        'an unanswered $scheme handshake of a WebSocket is closed': () =>
+            expectClosed(scheme, (url, begun) {
+              final socket = transport.connect(url, onText: (_) {}, onClosed: (_, __) {});
+              unawaited(begun.then((_) => socket.close()));
+            }),
+        'an unanswered $scheme request is closed': () async {
+          late final Future<Object> code;
+          await expectClosed(scheme, (url, _) {
+            code = transport
+                .request('GET', url, headers: {}, timeout: const Duration(seconds: 1))
+                .then<Object>((answer) => answer.status)
+                .onError<RookeryException>((error, _) => error.code);
+          });
+          expect(await code, 'offline');
+        },
+      },
+      'a WebSocket whose other side never answers its close frame is closed': () async {
+        final server = await HttpServer.bind(InternetAddress.loopbackIPv4, 0);
+        final url = Uri.parse('http://127.0.0.1:${server.port}/');
+        late final TransportSocket socket;
+        socket = transport.connect(url, onText: (_) => socket.close(), onClosed: (_, __) {});
+        final requests = StreamIterator(server);
+        await requests.moveNext();
+        final line = await requests.current.response.detachSocket(writeHeaders: false);
+        line
+          ..write(
+              'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
+          ..add([0x81, 1, 0x61]);
+        final bytes =
+            await line.expand((part) => part).toList().timeout(const Duration(seconds: 30));
+        expect(bytes.first, 0x88);
+        line.destroy();
+        await server.close(force: true);
+      },
+      'a folder replaces values, and removes what a crash has left': () async {
+        final folder = await Directory.systemTemp.createTemp();
+        final store = FolderStore('${folder.path}/new');
+        expect([await store.keys(), await store.read('a')], [<String>[], null]);
+        await store.write('a', 'first');
+        await store.write('a', 'zweite Größe');
+        await File('${store.path}/b.new').writeAsString('half');
+        expect([
+          (await store.keys())..sort(),
+          await store.read('a')
+        ], [
+          ['a', 'b'],
+          'zweite Größe'
+        ]);
+        await Future.wait(['a', 'b', 'c'].map(store.remove));
+        expect(await Directory(store.path).list().length, 0);
+        await folder.delete(recursive: true);
+      },
+    });
