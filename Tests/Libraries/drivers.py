@@ -95,6 +95,12 @@ class Driver:
         self.process.kill()
         self.process.wait()
 
+    def quit(self):
+        """Unlike `kill`, this lets the library finish its writes."""
+        self.do("pause")
+        self.process.stdin.close()
+        assert self.process.wait(TIMEOUT_SECONDS) == 0, self.library
+
     def resume(self):
         self.launch()
         self.do("resume", **self.options)

@@ -221,10 +221,8 @@ class Chatting(Scenario):
         self.ben.post(self.chat, "fleeting")
         for device in devices:
             device.until_texts(self.chat, ["lasting", "fleeting"])
-            device.until_stored("fleeting")
-            device.do("pause")
-            device.until_stored("lasting")
-            device.kill()
+            device.quit()
+            self.assertIn(b"fleeting", device.stored())
         for _ in attempts("the expiry"):
             if len(history(self.ben, self.chat)) == 1:
                 break
