@@ -310,6 +310,9 @@ let modules: [Module] = [
             "Configuration", "ClusterNode", "Gateway", "PushWire", "Placement", "HistoryStorage",
             "LogStorage", "Raft", "Credentials", "SystemIO", "Settings", "Base",
         ], isProgram: true, hasTests: false, cTargets: ["CostProbes"]),
+    Module(
+        name: "clientdriver", subject: .faultSuites, kind: .test, uses: ["ChatClient"],
+        isProgram: true, optimization: .none, hasTests: false),
 ]
 
 func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
