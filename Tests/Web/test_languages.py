@@ -3,6 +3,8 @@
 import json
 import re
 import unittest
+from datetime import datetime
+from zoneinfo import ZoneInfo
 
 from playwright.sync_api import expect
 
@@ -70,6 +72,17 @@ class Languages(Check):
         tab = self.enter(locale="fr-FR")
         expect(tab.messages.last.locator("time")).to_have_text(re.compile(r"^\d\d:\d\d$"))
         tab.expect_text(re.compile(r"^The beginning, \d+ [A-Z][a-z]+$"))
+
+    def test_new_times_follow_the_device_into_another_time_zone(self):
+        tab = self.log_in(self.anna, self.chat)
+        session = tab.page.context.new_cdp_session(tab.page)
+        # London and Reykjavik have the same offset only in winter.
+        for zone in ("Europe/London", "Atlantic/Reykjavik", "America/Los_Angeles"):
+            session.send("Emulation.setTimezoneOverride", {"timezoneId": zone})
+            self.mara.send(self.chat, zone)
+            sent = max(message["time"] for message in self.mara.messages(self.chat))
+            clock = datetime.fromtimestamp(sent / 1000, ZoneInfo(zone)).strftime("%H:%M")
+            expect(tab.messages.filter(has_text=zone).locator("time")).to_have_text(clock)
 
     def test_arabic_runs_from_the_right_and_has_its_own_plurals(self):
         tab = self.enter(locale="ar", **PHONE)

@@ -5,7 +5,14 @@ import random
 import re
 
 from browser.check import PHONE, Check
-from browser.media import NOTE_PLAYED, long_screenshot, send_file, transparent_logo, upload
+from browser.media import (
+    NOTE_PLAYED,
+    long_screenshot,
+    picture_file,
+    send_file,
+    transparent_logo,
+    upload,
+)
 from browser.photos import download, facts_of, photo
 from browser.users import PASSWORD
 from browser.waiting import wait_for
@@ -200,6 +207,16 @@ class Pictures(FileCheck):
                 *_, alpha = Image.open(io.BytesIO(part)).convert("RGBA").getpixel((0, 0))
                 self.assertEqual(alpha, 0)
         expect(tab.messages.locator("img")).to_have_count(2)
+
+    def test_a_tiny_transparent_corner_is_white_in_a_jpeg(self):
+        picture = Image.new("RGBA", (5000, 4000), "white")
+        picture.paste((0, 0, 0, 0), (0, 0, 4, 4))
+        tab = self.log_in(self.anna, self.chat)
+        self.attach(tab, picture_file(picture, "card.webp", lossless=True))
+        tab.press("Enter")
+        sent = Image.open(io.BytesIO(self.received(1)[0]))
+        self.assertEqual(sent.format, "JPEG")
+        self.assertGreater(min(sent.getpixel((0, 0))), 240)
 
     def test_huge_and_broken_pictures_are_not_decoded(self):
         huge = io.BytesIO()

@@ -11,6 +11,8 @@ public enum CoordinationServiceObservation: Hashable, Sendable {
     case quotaExceeded(ZnodePath)
     /// A client sent bytes that are no frame of the ZooKeeper protocol.
     case strangeBytes(ConnectionID)
+    /// A client announced a request of more than `ZooKeeperFrame.requestBytesMaximum`.
+    case requestTooLarge(ConnectionID, bytes: Int)
     /// A client does not read its replies.
     case clientStuck(ConnectionID)
     /// A connection was closed because the leader has not confirmed its session in time.
@@ -52,6 +54,12 @@ extension CoordinationServiceObservation: Loggable {
                 "coordination.received_invalid_frame",
                 "closed connection \(connection): it does not speak the ZooKeeper"
                     + " protocol", .connection(connection)
+            ).oncePerMinute
+        case .requestTooLarge(let connection, let bytes):
+            .warn(
+                "coordination.received_invalid_frame",
+                "closed connection \(connection): its request has \(bytes) bytes, and the"
+                    + " limit is \(ZooKeeperFrame.requestBytesMaximum)", .connection(connection)
             ).oncePerMinute
         case .clientStuck(let connection):
             .warn(

@@ -126,6 +126,14 @@ struct ClientConnection: Sendable {
         }
     }
 
+    /// What operators are told when the client's stream cannot be decoded.
+    func observation(of failure: ZooKeeperStreamFailure) -> CoordinationServiceObservation {
+        // The first bytes of another protocol, such as `GET `, read as a large length too.
+        if case .fresh = stage { return .strangeBytes(id) }
+        guard case .length(let length) = failure, length > 0 else { return .strangeBytes(id) }
+        return .requestTooLarge(id, bytes: Int(length))
+    }
+
     /// Returns the number for the next command.
     mutating func nextSequence() -> Int32 {
         sequence &+= 1

@@ -100,7 +100,7 @@ extension CoordinationServiceInstance {
             } catch {
                 // ZooKeeper closes such a connection without a reply, and clients report
                 // ConnectionLoss.
-                directives.append(.observe(.strangeBytes(id)))
+                directives.append(.observe(table[slot].observation(of: error)))
                 return drop(slot, into: &directives)
             }
             guard let input else { return limitUnfinished(slot, into: &directives) }

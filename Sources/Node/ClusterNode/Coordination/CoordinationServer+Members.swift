@@ -143,7 +143,9 @@ extension ZooKeeperError {
     fileprivate init(_ refusal: ConfigurationChangeRefusal) {
         switch refusal {
         case .changeRunning, .transferRunning: self = .reconfigInProgress
-        case .unknownMember, .notALearner, .tooManyVoters, .tooManyLearners: self = .badArguments
+        case .tooManyVoters, .tooManyLearners: self = .badArguments
+        // The arguments were checked before, so the node exists and is only not a learner yet.
+        case .unknownMember, .notALearner: self = .newConfigNoQuorum
         case .lagging, .quorumAtRisk, .cannotStore, .noVoters: self = .newConfigNoQuorum
         case .notLeader, .nothingCommittedInTerm: self = .operationTimeout
         }

@@ -86,7 +86,8 @@ struct SlackMarkup {
     private func link(_ inside: String) -> String? {
         let (address, label) = inside.cut(at: "|") ?? (inside, "")
         guard let sign = address.first, "@!#".contains(sign) else {
-            return address.has(":") ? String(link: address, label: label) : label.nonEmpty
+            guard address.has(":") else { return label.nonEmpty }
+            return GuessedLink.text(address: address, label: label)
         }
         if address.hasPrefix("!date") { return label }
         let id = String(address.dropFirst())
@@ -102,6 +103,8 @@ struct SlackMarkup {
         case "emoji": return plain(":\(value.words("name") ?? ""):")
         case "user": return link("@\(value.words("user_id") ?? "")") ?? ""
         case "channel": return link("#\(value.words("channel_id") ?? "")") ?? ""
+        case "link":
+            return GuessedLink.text(address: value.words("url"), label: value.words("text"))
         case "broadcast": return "@\(value.words("range") ?? "")"
         case "image": return String(link: value.words("image_url"), label: value.words("alt_text"))
         case "rich_text_section", "rich_text_quote", "rich_text_preformatted":

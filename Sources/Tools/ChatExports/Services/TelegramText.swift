@@ -68,7 +68,9 @@ enum TelegramText {
     /// A text is a string, or a list of strings and styled parts.
     private static func plain(_ text: JSONValue?) -> String {
         guard let parts = text?.array else { return text?.words ?? "" }
-        return parts.map { $0.words ?? String(link: $0.words("href"), label: $0.words("text")) }
-            .joined()
+        let texts: [String] = parts.map {
+            $0.words ?? GuessedLink.text(address: $0.words("href"), label: $0.words("text"))
+        }
+        return texts.joined()
     }
 }

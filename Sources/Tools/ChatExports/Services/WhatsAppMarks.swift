@@ -2,7 +2,8 @@
 /// was deleted".
 public enum WhatsAppMarks {
     /// All three lists are in English, German, Spanish, French, Portuguese, Italian and Dutch, in
-    /// lower case and without a dot.
+    /// lower case and without a dot. Add a phrase only from a real export, because a guessed one
+    /// could drop somebody's words.
     private static let edits: Set<String> = [
         "this message was edited", "diese nachricht wurde bearbeitet", "se editó este mensaje",
         "ce message a été modifié", "mensagem editada", "esta mensagem foi editada",
@@ -17,7 +18,7 @@ public enum WhatsAppMarks {
     private static let ownDeletions: Set<String> = [
         "you deleted this message", "du hast diese nachricht gelöscht", "eliminaste este mensaje",
         "vous avez supprimé ce message", "você apagou esta mensagem", "você apagou essa mensagem",
-        "hai eliminato questo messaggio", "je hebt dit bericht verwijderd",
+        "apagou esta mensagem", "hai eliminato questo messaggio", "je hebt dit bericht verwijderd",
         "u hebt dit bericht verwijderd",
     ]
     /// A text of another length is none of the phrases above, and is not compared.

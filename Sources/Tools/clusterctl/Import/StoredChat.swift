@@ -80,10 +80,10 @@ struct StoredChat {
     var isDirect: Bool { settings["kind"] == "direct" }
     var owner: String? { roles.first { $0.value == "owner" }?.key }
 
-    /// Hashes a text without the notice that WhatsApp adds to an edited message. Earlier releases
-    /// stored that notice as part of the text.
+    /// Hashes a text without the notice that WhatsApp adds to an edited message, and without the
+    /// addresses that Slack guesses. Earlier releases stored both as part of the text.
     static func hash(of text: String) -> UInt64 {
-        XXH64.hash(Bytes(WhatsAppMarks.withoutEditMark(text)))
+        XXH64.hash(Bytes(GuessedLink.removingAll(from: WhatsAppMarks.withoutEditMark(text))))
     }
 
     func importedEntry(at seq: Int64) -> Entry? {

@@ -175,6 +175,21 @@ struct SizeTests {
         #expect(try ensemble.call(.exists(ReadRequest(path: "/")), from: client)?.error == nil)
     }
 
+    @Test("a request above the limit is logged with its size, and another protocol is not")
+    func largeRequest() {
+        var ensemble = Ensemble()
+        let client = ensemble.connect()
+        let stranger = ensemble.dial()
+        let length: [UInt8] = [0, 0x10, 0, 0]
+        ensemble.deliver(Bytes(length), from: client)
+        ensemble.deliver("GET / HTTP/1.1", from: stranger)
+        let expected: [CoordinationServiceObservation] = [
+            .requestTooLarge(ensemble.clients[client].connection, bytes: 1 << 20),
+            .strangeBytes(ensemble.clients[stranger].connection),
+        ]
+        #expect(Array(ensemble.nodes[0].observations.suffix(2)) == expected)
+    }
+
     @Test("a new path has a limit of bytes and of names, and an existing one has none")
     func paths() throws {
         var ensemble = Ensemble()

@@ -48,6 +48,11 @@ struct WhatsAppNoticeTests {
         #expect(members(try read(line, "Al: a", "Bo: You deleted this message")) == ["Bo", "Al"])
     }
 
+    @Test(arguments: ["Você apagou esta mensagem", "Apagou esta mensagem"])
+    func `a deleted message is left out in each regional wording`(mark: String) throws {
+        #expect(try read("Al: a", "Bo: \(mark)").texts == ["a"])
+    }
+
     @Test(
         "a notice removes exactly those whom it names",
         arguments: [

@@ -131,8 +131,14 @@ async function encodePicture(bitmap, type, { pixels, bytes, quality }) {
   const { data } = drawBitmap(bitmap, 128, 128).getImageData(0, 0, 128, 128);
   const isTransparent = data.some((value, at) => at % 4 === 3 && value < 250);
   const isPNG = isTransparent || type === "image/png";
-  const { canvas } = drawBitmap(bitmap, width, height);
-  const blob = await canvas.convertToBlob({ type: isPNG ? "image/png" : "image/jpeg", quality });
+  const pen = drawBitmap(bitmap, width, height);
+  if (!isPNG) {
+    // The small copy misses a few transparent pixels, which a JPEG would show in black.
+    Object.assign(pen, { fillStyle: "white", globalCompositeOperation: "destination-over" });
+    pen.fillRect(0, 0, width, height);
+  }
+  const newType = isPNG ? "image/png" : "image/jpeg";
+  const blob = await pen.canvas.convertToBlob({ type: newType, quality });
   if (blob.size <= bytes) return { blob, width, height };
   if (isTransparent || !isPNG) pixels = (width * height) / 2;
   return encodePicture(bitmap, "", { pixels, bytes, quality });

@@ -11,11 +11,15 @@ export function shownTime({ time, written }) {
   return written ?? time;
 }
 
-/** Creating a format takes milliseconds, so each is created when it is first used. */
+/**
+ * Creating a format takes milliseconds, so each is created when it is first used. A format keeps
+ * its time zone when the device travels. So all are in UTC, and `Date` supplies the offset.
+ */
 function timeFormat(options) {
   const formats = {};
   return (time) => {
-    return (formats[pageLocale] ??= new Intl.DateTimeFormat(pageLocale, options)).format(time);
+    formats[pageLocale] ??= new Intl.DateTimeFormat(pageLocale, { ...options, timeZone: "UTC" });
+    return formats[pageLocale].format(time - new Date(time).getTimezoneOffset() * 60_000);
   };
 }
 
@@ -24,6 +28,7 @@ const weekday = timeFormat({ weekday: "short" });
 const shortDate = timeFormat({ day: "numeric", month: "short" });
 const longDate = timeFormat({ day: "numeric", month: "long" });
 const fullDate = timeFormat({ dateStyle: "medium" });
+export const monthAndYear = timeFormat({ month: "long", year: "numeric" });
 export const exactTime = timeFormat({ timeStyle: "medium" });
 export const dateAndTime = timeFormat({ dateStyle: "medium", timeStyle: "short" });
 

@@ -6,8 +6,8 @@ import { button, problem } from "../page/forms.js";
 import { fullName, isPicture } from "../page/names.js";
 import { explain } from "../page/refusals.js";
 import { linkTo } from "../page/routes.js";
-import { pageLocale, t } from "../page/texts.js";
-import { briefTime, dateAndTime, shownTime } from "../page/times.js";
+import { t } from "../page/texts.js";
+import { briefTime, dateAndTime, monthAndYear, shownTime } from "../page/times.js";
 import { FileIndex } from "./file-index.js";
 import { openDialog } from "./modals.js";
 import { isVoiceNote } from "./voice-note.js";
@@ -44,7 +44,6 @@ class ChatFiles {
   #failure = "";
   /** @type {Map<string, HTMLElement>} The headings and files in the list, by a key. */
   #nodes = new Map();
-  #months = new Intl.DateTimeFormat(pageLocale, { month: "long", year: "numeric" });
   #list = element("div.file-list");
   #end = element("div.file-list-end", { tabindex: -1, "aria-live": "polite" });
   #choices = Object.values(FILE_KINDS).map((kind) => {
@@ -120,7 +119,7 @@ class ChatFiles {
     this.#nodes = new Map();
     for (const place of places) {
       const { client, files, message } = place.album;
-      const month = this.#months.format(shownTime(message));
+      const month = monthAndYear(shownTime(message));
       this.#nodes.set(month, known.get(month) ?? element("h3", month));
       const key = `${message.seq} ${place.index} ${files[place.index].id}`;
       const node = known.get(key) ?? this.#item(place);

@@ -105,6 +105,27 @@ struct CoordinationChangeTests {
         #expect(try cluster.voters(of: Self.group) == [1, 2, 3].filter { $0 != leaving })
     }
 
+    @Test("reconfig tells a client to come again if a node is no learner yet", .needsOptimizer)
+    func addingAgain() throws {
+        var cluster = try serving()
+        let leader = try #require(cluster.leader(of: Self.group))
+        let absent = try cluster.follower(of: Self.group)
+        var client = try cluster.coordinationClient(at: leader)
+        cluster.kill(absent)
+        let number = Bytes("\(absent + 1)")
+        let line = Bytes("server.\(absent + 1)=127.0.0.1:7001:0:participant")
+        for request: ZooKeeperRequest in [
+            .auth(AuthenticationRequest(scheme: "digest", credentials: "super:test")),
+            .reconfig(ReconfigRequest(joining: nil, leaving: number, newMembers: nil)),
+            .reconfig(ReconfigRequest(joining: line, leaving: nil, newMembers: nil)),
+        ] {
+            cluster.ask(request, of: &client)
+            try cluster.wait(for: &client) { $0.asked.isEmpty }
+            cluster.pass(.milliseconds(500))
+        }
+        #expect(errors(of: client) == [nil, nil, .newConfigNoQuorum])
+    }
+
     @Test("conf shows the node's ports, and the published servers with two different ports")
     func servers() throws {
         var cluster = try serving()
