@@ -17,7 +17,7 @@ export function shownTime({ time, written }) {
  */
 function timeFormat(options) {
   const formats = {};
-  return (time) => {
+  return (time = Date.now()) => {
     formats[pageLocale] ??= new Intl.DateTimeFormat(pageLocale, { ...options, timeZone: "UTC" });
     return formats[pageLocale].format(time - new Date(time).getTimezoneOffset() * 60_000);
   };
