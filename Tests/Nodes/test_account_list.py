@@ -26,7 +26,9 @@ class AccountList(unittest.TestCase):
         cluster.call(sessions[0], "DELETE", "/v1/users/me")
         cluster.call(sessions[2], "PATCH", "/v1/users/me", {"display_name": "A\x1b\u202e[2J"})
         whole = cluster.order("user", "list")["accounts"]
-        self.assertEqual([int(row["user"]) for row in whole], list(range(12, 0, -1)))
+        ids = [int(row["user"]) for row in reversed(whole)]
+        self.assertEqual(ids, sorted(set(ids)))
+        self.assertEqual(ids[:-1], [int(session["user"]) for session in sessions])
 
         first = cluster.order("user", "list", "--limit", 4)
         cluster.split(cluster.split(1)[0])
@@ -36,13 +38,14 @@ class AccountList(unittest.TestCase):
 
         lines = [" ".join(line.split()) for line in self.output("--all", "--limit", "5")]
         self.assertEqual(len(lines), 13)
-        self.assertEqual(lines[1], "u12 shop bot active 1 0 -")
-        self.assertEqual(lines[-3], "u3 person2 person active 1 0 A ?[2J")
+        self.assertEqual(lines[1], f"u{ids[11]} shop bot active 1 0 -")
+        self.assertEqual(lines[-3], f"u{ids[2]} person2 person active 1 0 A ?[2J")
         self.assertIn("person1 person disabled", lines[-2])
-        self.assertEqual(lines[-1], "u1 - - deleted 0 0 -")
+        self.assertEqual(lines[-1], f"u{ids[0]} - - deleted 0 0 -")
 
         late = cluster.register("4711")["user"]
-        for user, found in [("=4711", [late]), ("4711", []), ("3", ["3"]), ("nobody", [])]:
+        third = sessions[2]["user"]
+        for user, found in [("=4711", [late]), ("4711", []), (third, [third]), ("nobody", [])]:
             answer = json.loads(cluster.ask(f"/admin/v1/accounts?user={user}")[1])
             self.assertEqual([row["user"] for row in answer["accounts"]], found)
         for query in ["limit=0", "limit=1001", "before=x", "user=%"]:

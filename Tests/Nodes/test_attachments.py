@@ -81,7 +81,7 @@ class Attachments(unittest.TestCase):
             if cluster.log().count("purged deleted texts") >= 3 and not self.has(b"a secret"):
                 break
         for _ in attempts("the erasure in the audit log"):
-            if "erase u1" in cluster.run("clusterctl", "audit").stdout:
+            if f"erase u{self.anna['user']}" in cluster.run("clusterctl", "audit").stdout:
                 break
 
     def has(self, text):

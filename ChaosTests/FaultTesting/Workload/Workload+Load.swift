@@ -21,6 +21,7 @@ extension Workload {
         clients[client].waitingSends[id] = history.begin(
             History.Send(
                 client: client, user: user, chat: chat, id: id, text: text, invoked: world.now))
+        chooseMentions(for: id)
         send(draft(id, text), to: chat, client, &world)
     }
 

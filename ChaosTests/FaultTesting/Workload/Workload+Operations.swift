@@ -100,6 +100,7 @@ extension Workload {
             History.Send(
                 client: client, user: user, chat: chat, id: id, text: text, invoked: world.now))
         let seen = clients[client].chats[chat]
+        chooseMentions(for: id)
         var draft = draft(id, text)
         draft.seen = seen == .zero ? nil : seen
         return (draft, send: send)
@@ -113,16 +114,23 @@ extension Workload {
         return random.chance(mentionOfAllProbability)
     }
 
-    /// The message for an id and a text. Its mentions are derived from the id, so that each retry
-    /// has the same ones.
+    /// Call it once for a new message, before its first `draft`.
+    mutating func chooseMentions(for id: ClientMessageID) {
+        guard awayClient != nil else { return }
+        var random = SeededRandom(seed: ~id.low)
+        var chosen: [UserID] = []
+        for _ in 0..<random.below(3) {
+            if let user = users[random.below(users.count)] { chosen.append(user) }
+        }
+        mentions[id] = chosen
+    }
+
+    /// The message for an id and a text. Each retry has the same mentions.
     func draft(_ id: ClientMessageID, _ text: String) -> MessageDraft {
         var draft = MessageDraft(clientID: id, text: Bytes(text))
         guard awayClient != nil else { return draft }
-        var random = SeededRandom(seed: id.low)
-        draft.mentionsAll = random.chance(Self.mentionOfAllProbability)
-        draft.mentions = (0..<random.below(3)).map { _ in
-            UserID(UInt64(random.within(1...clients.count)))
-        }
+        draft.mentionsAll = Self.mayMentionAll(id)
+        draft.mentions = mentions[id] ?? []
         return draft
     }
 

@@ -16,6 +16,8 @@ public struct Workload: Sendable {
     public var history = History()
     /// The registered user of each client.
     var users: [UserID?]
+    /// Whom each message mentions. Retries need the same users, although more have registered.
+    var mentions: [ClientMessageID: [UserID]] = [:]
     private let meanInterval: Int64
     private let sendInterval: Int64
     let memberPercent: Int

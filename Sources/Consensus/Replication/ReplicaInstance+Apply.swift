@@ -62,7 +62,7 @@ extension ReplicaInstance {
             if entry.kind == .rules {
                 guard adoptRules(of: entry, into: &directives) else { return }
                 (position, afterEnd) = (presentPosition(), resultOfEnd())
-            } else if entry.kind == .noop {
+            } else if entry.mayFollowLoss {
                 recordElection(at: index)
                 position = presentPosition()
             }

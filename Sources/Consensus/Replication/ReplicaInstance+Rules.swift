@@ -132,7 +132,7 @@ extension ReplicaInstance {
             if loggedRules == nil, hasFollowedFile { snapshots.isWanted = true }
             let adopted: MachineRules = continuingTimelines(in: next.rules, at: entry.index)
             (loggedRules, hasWantedRules) = (adopted, false)
-            machine.follow(rules)
+            followRules()
             return true
         } catch {
             isStopped = true

@@ -224,7 +224,7 @@ extension ReplicaInstance {
             installationsCount += 1
             logTime = restored.logTime
             loggedRules = restored.rules
-            machine.follow(rules)
+            followRules()
             snapshots.lastBytes = restored.bytes
             snapshots.bytesSince = 0
             snapshots.entriesSince = 0

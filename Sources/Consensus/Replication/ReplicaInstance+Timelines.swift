@@ -14,7 +14,14 @@ import Settings
 /// The ordinary timelines that follow each election need no such wait. Every replica derives them
 /// while it applies the log (see `Timelines`).
 extension ReplicaInstance {
-    /// Applies the empty entry with which a leader starts its term.
+    /// Call it whenever `loggedRules` have been replaced.
+    mutating func followRules() {
+        let inForce: MachineRules = rules
+        machine.follow(inForce)
+        raft.marksTransfers = inForce.has(.electionTimelines)
+    }
+
+    /// Applies the empty entry with which an elected leader starts its term.
     mutating func recordElection(at index: LogIndex) {
         guard loggedRules?.has(.electionTimelines) == true, loggedRules?.end == nil else { return }
         loggedRules?.timelines.recordElection(at: index)

@@ -111,7 +111,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             settings: settings.raft, random: random, now: now)
         snapshots.lastBytes = recovery.snapshotBody?.count ?? 0
         snapshots.replayEnd = raft.lastIndex
-        machine.follow(rules)
+        followRules()
     }
 
     public var nextDeadline: Instant? {

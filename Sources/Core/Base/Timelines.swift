@@ -103,6 +103,9 @@ public struct Timeline: Hashable, Sendable {
 ///   has no commands, so its id can follow from the position alone.
 /// - The first command after that begins another. Its id covers the command's time, so it differs
 ///   from that of a lost history. The state machine's counters jump here (`CounterJump`).
+///
+/// A transfer of the leadership does not count as an election. The old leader orders it only when
+/// the target has its whole log, including the entry of its own election, so nothing is lost.
 public struct Timelines: Hashable, Sendable {
     /// A timeline that an ordinary one has followed.
     private struct Ended: Hashable, Sendable, ByteCodable {

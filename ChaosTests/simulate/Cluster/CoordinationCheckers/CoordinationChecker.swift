@@ -66,7 +66,7 @@ struct CoordinationChecker: Sendable {
                         let change: RulesEntry = try RulesEntry(decoding: entry.payload)
                         model.follow(change.rules, at: entry.index, time: change.time)
                     } else {
-                        if entry.kind == .noop { model.recordElection() }
+                        if entry.mayFollowLoss { model.recordElection() }
                         model.skip(entry.index)
                     }
                     continue

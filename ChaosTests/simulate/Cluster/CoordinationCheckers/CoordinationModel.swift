@@ -150,8 +150,7 @@ public struct CoordinationModel: Sendable {
     mutating func advanceTime(to time: WallTime, at index: LogIndex) {
         logTime = max(logTime, time)
         if isJumpDue, !isPlanted(.electionSkipsNoNumbers) {
-            let jump: CounterJump = CounterJump(
-                from: lastCommandTime, to: logTime, origin: CounterJump.earliestOrigin, rate: 1_000)
+            let jump: CounterJump = CounterJump(from: lastCommandTime, to: logTime)
             zxidOffset = jump.raising(index.rawValue + zxidOffset) - index.rawValue
         }
         (isJumpDue, lastCommandTime) = (false, logTime)

@@ -26,18 +26,23 @@ extension MembershipMachine {
         if isBlank { beginTokenEpoch(in: timeline) }
         guard timeline.followsLoss else { return }
         skipLostIDs(since: latest, at: timeline.time)
+        // The lost history's elections have moved its ids further than that.
+        if rules.has(.electionTimelines) {
+            raiseIDs(by: CounterJump(from: latest, to: timeline.time))
+        }
         // The lost log entries may have given out MLS key packages that must be used only once.
         dropOneTimeKeyPackages()
     }
 
-    /// The jump is the same however many partitions the group has. A lost history may have split,
-    /// and must not have jumped further for that.
     public mutating func skipNumbers(before position: AppliedPosition) {
         guard let own = restores.timeline else { return }
-        // After a loss, ids are about the milliseconds since 2020: see `skipLostIDs`.
-        let jump: CounterJump = CounterJump(
-            from: applied.index > own.shared ? applied.time : own.time, to: position.time,
-            origin: own.followsLoss ? CounterJump.earliestOrigin : own.time, rate: 1)
+        let last: WallTime = applied.index > own.shared ? applied.time : own.time
+        raiseIDs(by: CounterJump(from: last, to: position.time))
+    }
+
+    /// The jump is the same however many partitions the group has. A lost history may have split,
+    /// and must not have jumped further for that.
+    private mutating func raiseIDs(by jump: CounterJump) {
         restores.users.raise(by: jump, at: users.count)
         restores.chats.raise(by: jump, at: chats.count)
         devicesCreated = jump.raising(devicesCreated)

@@ -346,7 +346,6 @@ extension RaftInstance {
     ) {
         guard let ballot, electorate.hasQuorum(ballot.granted) else { return }
         self.ballot = nil
-        isTransferCampaign = false
         role = .leader
         leaderMember = identity.member
         voteLease = nil

@@ -12,8 +12,9 @@ extension RaftInstance {
     mutating func beginLeadership(
         electionTime: Duration, at now: Instant, into directives: inout [RaftDirective]
     ) {
-        let noop = LogEntry(
-            index: log.lastIndex.next, term: term, kind: .noop, payload: Bytes())
+        let payload: Bytes = isTransferCampaign && marksTransfers ? LogEntry.transferMark : Bytes()
+        isTransferCampaign = false
+        let noop = LogEntry(index: log.lastIndex.next, term: term, kind: .noop, payload: payload)
         let progress = FollowerProgress(next: noop.index, now: now)
         leadership = Leadership(
             followers: Array(repeating: progress, count: electorate.members.count),

@@ -76,6 +76,8 @@ public struct RaftInstance: Sendable {
     var ballot: Ballot?
     /// The leader of the previous term asked this node to campaign.
     var isTransferCampaign = false
+    /// Whether the leader of such a campaign says so in its first entry (`LogEntry.transferMark`).
+    public var marksTransfers: Bool = false
     /// The target of a transfer that was running when this node stepped down; nil once a leader is
     /// known.
     var pendingTransferTarget: NodeID?

@@ -25,8 +25,7 @@ public struct ZxidJumps: Hashable, Sendable {
     /// Jumps between the commands at these two positions.
     mutating func jump(from last: AppliedPosition, to next: AppliedPosition) {
         guard next.index > last.index else { return }
-        let step: CounterJump = CounterJump(
-            from: last.time, to: next.time, origin: CounterJump.earliestOrigin, rate: 1_000)
+        let step: CounterJump = CounterJump(from: last.time, to: next.time)
         let plain: UInt64 = next.index.rawValue + offset
         let raised: UInt64 = step.raising(plain)
         guard raised > plain else { return }

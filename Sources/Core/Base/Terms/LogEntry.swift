@@ -14,6 +14,13 @@ public struct LogEntry: Hashable, Sendable {
     /// The oldest format that can express the entry.
     public var format: ClusterFormat { kind == .rules ? Feature.loggedRules.format : .first }
 
+    /// The payload of a `noop` whose leader got the whole log from the leader before it.
+    public static var transferMark: Bytes { Bytes("T") }
+
+    /// Whether a leader begins with this entry that was elected, and did not take over by a
+    /// transfer. Entries before it may have been lost unnoticed (see `Timelines`).
+    public var mayFollowLoss: Bool { kind == .noop && payload.isEmpty }
+
     public let index: LogIndex
     public let term: Term
     public let kind: Kind

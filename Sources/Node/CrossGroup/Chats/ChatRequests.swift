@@ -33,10 +33,10 @@ public struct ChatRequests: Sendable {
         let time: WallTime
         /// The group id under which cursors store the position in the user's membership group.
         let accountsGroup: ReplicaGroupID?
-        /// The unread totals of the groups that have answered.
         /// Whether the groups check the cursor's positions. In older formats they cannot, and any
         /// change of the timeline means a loss.
         var isChecked: Bool = false
+        /// The unread totals of the groups that have answered.
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0

@@ -120,6 +120,15 @@ struct RestoreTests {
         #expect(try other.register("cleo") == .registered(UserID(Self.id + 1_030_000)))
     }
 
+    @Test("where elections move ids, a restore passes all that they can have reached")
+    func afterElections() throws {
+        var backup: Registry = try Registry(users: 2)
+        backup.rules.version = MachineRules.newestVersion(in: .eighth)
+        var restored: Registry = try backup.restored(at: Self.first)
+        let next: UserID = UserID(Self.id * 1_000)
+        #expect(try restored.register("cleo") == .registered(next))
+    }
+
     @Test("the numbers of audit entries jump too")
     func audit() throws {
         var registry = try Registry(users: 1).restored(at: Self.first)

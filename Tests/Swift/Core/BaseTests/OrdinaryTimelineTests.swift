@@ -83,21 +83,23 @@ struct OrdinaryTimelineTests {
     }
 
     private func raised(_ counter: UInt64, from last: Int64, to now: Int64) -> UInt64 {
-        CounterJump(from: time(last), to: time(now), origin: time(0), rate: 1).raising(counter)
+        CounterJump(from: time(last), to: time(now)).raising(counter)
     }
 
     @Test("a counter rises with the time, whichever copy a group goes back to")
     func jumps() {
-        #expect(raised(17, from: 100, to: 9_000) == 9_000)
-        #expect(raised(40, from: 8_000, to: 9_500) == 9_500)
-        #expect(raised(50_000, from: 8_000, to: 9_500) == 51_500)
-        #expect(raised(50_000, from: 8_000, to: 7_000) == 50_000)
+        // The microseconds from 2020 until `start`.
+        let clock: UInt64 = 222_163_200_000_000
+        let ahead: UInt64 = clock + 50_000_000
+        #expect(raised(17, from: 100, to: 9_000) - clock == 9_000_000)
+        #expect(raised(40, from: 8_000, to: 9_500) - clock == 9_500_000)
+        #expect(raised(ahead, from: 8_000, to: 9_500) - ahead == 1_500_000)
+        #expect(raised(ahead, from: 8_000, to: 7_000) == ahead)
     }
 
     @Test("no clock takes a counter to 2^53")
     func bounded() {
-        let jump: CounterJump = CounterJump(
-            from: time(0), to: WallTime(milliseconds: Int64.max), origin: time(0), rate: 1_000)
+        let jump: CounterJump = CounterJump(from: time(0), to: WallTime(milliseconds: Int64.max))
         var counter: UInt64 = 1
         for _ in 0..<1_000 { counter = jump.raising(counter) }
         let limit: UInt64 = 1 << 53

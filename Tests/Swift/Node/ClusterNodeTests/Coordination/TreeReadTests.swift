@@ -34,13 +34,15 @@ struct CoordinationInquiryTests {
             let number = Bytes("\(round)")
             let set = SetDataRequest(path: "/counter", data: number)
             _ = try cluster.reply(to: .setData(set), for: &writer)
+            let committed: LogIndex = cluster.nodes[0].instance?.applied(of: Self.group) ?? .zero
             for node in 0..<3 {
                 let response = try cluster.ask(
                     AdminRoutes.znode(ZnodeRequest(.data, of: "/counter")), at: node)
                 let found = try ZnodeStatus.decode(response.body)
                 #expect(found.data == .bytes(number), "round \(round), n\(node + 1)")
                 #expect(found.stat.version == Int32(round))
-                #expect(found.stat.mzxid <= Int64(found.through.rawValue))
+                #expect(found.stat.mzxid > found.stat.czxid)
+                #expect(found.through >= committed)
             }
         }
     }

@@ -1,17 +1,33 @@
+import AdminWire
 import Base
 import ChatWire
 import ClusterNode
 import HTTPWire
+import Placement
 import TestSupport
 import Testing
 
-@Suite("A cluster that starts again")
+@Suite("Ids and cursors after a change of the leader")
 struct RestartTimelineTests {
     private func sync(
         _ cluster: inout Cluster, _ person: Person, _ cursor: Bytes? = nil
     ) throws -> ConversationPage {
         let query: String = cursor?.text.map { "?cursor=\($0)" } ?? ""
         return try cluster.get(APIRoute("GET", Bytes("/v1/chats\(query)")), by: person, at: 0)
+    }
+
+    @Test("a transfer of the leadership skips no ids", .needsOptimizer)
+    func transfer() throws {
+        var cluster: Cluster = try Cluster()
+        _ = cluster.waitForLeaders()
+        let anna: Person = try cluster.register("anna")
+        let group: ReplicaGroupID = GroupNumbers.membership
+        let leader: Int = try #require(cluster.leader(of: group))
+        let target: Int = (leader + 1) % 3
+        #expect(try cluster.change(group, .transfer, UInt16(target + 1)) == "done")
+        #expect(cluster.leader(of: group) == target)
+        let ben: Person = try cluster.register("ben")
+        #expect(ben.user.rawValue == anna.user.rawValue + 1)
     }
 
     @Test("ids jump, earlier ones stay, and no device is reset")
