@@ -33,6 +33,9 @@ class Timeline(unittest.TestCase):
     def test_stored_pictures_are_bounded(self):
         self.run_script("stored-pictures.mjs")
 
+    def test_unsent_messages_outlast_a_refused_token_for_their_writer_alone(self):
+        self.run_script("kept.mjs")
+
     def test_a_video_loses_its_place(self):
         self.run_script("videos.mjs")
 

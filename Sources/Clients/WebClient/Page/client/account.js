@@ -67,8 +67,9 @@ export class Account {
       return;
     }
     const { gateway, ...login } = answer.value;
-    const isOwn = (stored ?? (await this.#store.get("kept")))?.user === login.user;
-    if (!isOwn) await (earlier || stored ? this.#store.recreate() : this.#store.clear());
+    const kept = stored ? undefined : await this.#store.get("kept");
+    const isOwn = kept ? await this.#owns(kept, { ...login, name }) : stored?.user === login.user;
+    if (!isOwn) await (earlier || stored || kept ? this.#store.recreate() : this.#store.clear());
     this.#state = { ...login, name, refreshedAt: Date.now() };
     await this.#store.put("account", this.#state);
     await this.rememberNodes([gateway?.url, ...(gateway?.others ?? [])]);
@@ -149,8 +150,24 @@ export class Account {
   /** Another user's ended log-in may have left unsent messages. */
   async #eraseKeptOfOthers() {
     const kept = await this.#store.get("kept");
-    if (!kept || kept.user === this.user || (await this.#store.get("account"))) return;
-    await this.#store.clear();
+    if (!kept || (await this.#store.get("account"))) return;
+    if (!(await this.#owns(kept, this.#state))) await this.#store.recreate();
+  }
+
+  /**
+   * The id alone does not show whose the kept messages are, because a new cluster at the same
+   * address gives it to somebody else.
+   * @param {{user: string, name?: string}} kept
+   * @param {{user: string, name?: string, token: string}} login
+   * @returns {Promise<boolean>}
+   */
+  async #owns(kept, { user, name, token }) {
+    if (kept.user !== user) return false;
+    if (!kept.name || kept.name === name) return true;
+    // The user may have given an e-mail address once, and the name the other time.
+    const fetchOwn = () => this.endpoints.fetch("GET", "/v1/users/me", { token });
+    const own = await outlastingRateLimit(fetchOwn);
+    return [own.name, own.email].some((one) => one?.toLowerCase() === kept.name.toLowerCase());
   }
 
   /** @param {object} credentials */

@@ -112,20 +112,23 @@ class DatabaseStore {
 
   /**
    * Deletes all but the unsent messages and their files. The value `kept` then says whose they are,
-   * and has the last cursor of the chat list. Each tab may call this.
+   * and has the last cursor of the chat list. Each tab may call this, even after another user has
+   * logged in.
    */
   keepUnsent() {
     return this.#write((values) => {
-      const chats = values.get("chats");
+      const [account, chats] = [values.get("account"), values.get("chats")];
       const unsent = values.getAllKeys(IDBKeyRange.bound("outbox/", "outbox/\uffff"));
       this.#track(values.get("kept")).onsuccess = ({ target }) => {
+        const { user, name } = account.result ?? target.result ?? { user: this.user };
+        if (user !== this.user) return undefined;
         const keys = unsent.result;
         if (keys.length === 0) return values.clear();
         values.delete(IDBKeyRange.upperBound("file/"));
         values.delete(IDBKeyRange.bound("file/\uffff", "outbox/"));
         values.delete(IDBKeyRange.lowerBound("outbox/\uffff"));
         const { cursor } = target.result ?? chats.result ?? {};
-        return values.put({ user: this.user, cursor, keys }, "kept");
+        return values.put({ user, name, cursor, keys }, "kept");
       };
     });
   }
