@@ -27,7 +27,8 @@ struct RevocationList: Sendable {
     /// invalidates all tokens. This is the one that the gateway was last told; nil after a
     /// recovery.
     private(set) var epoch: TokenEpoch? = .first
-    /// Whether the stream has announced a new token epoch, which then is no sign of a recovery.
+    /// Whether the stream has announced a new token epoch, which then is no sign of a recovery. A
+    /// failed read or the fence clears this, because the group may be recovered meanwhile.
     private var expectsNewEpoch = false
     private var retryAt: Instant
     /// The log index that the stream has reached since it was last interrupted.
@@ -55,7 +56,9 @@ struct RevocationList: Sendable {
         return list
     }
 
-    mutating func fenced() { (isRead, mustRead, isReadStale) = (false, true, isReading) }
+    mutating func fenced() {
+        (isRead, mustRead, isReadStale, expectsNewEpoch) = (false, true, isReading, false)
+    }
 
     // MARK: Reading
 
@@ -75,7 +78,7 @@ struct RevocationList: Sendable {
         // is fenced.
         guard !isStale else { return }
         guard let (through, list, epoch) = answer?.revocationsPage else {
-            mustRead = true
+            (mustRead, expectsNewEpoch) = (true, false)
             retryAt = now + Self.retryDelay
             return
         }

@@ -197,6 +197,22 @@ struct RevocationGuardTests {
         #expect(scene.tokens.epoch(of: Self.group) == TokenEpoch(5))
     }
 
+    @Test("after a failed read, a new token epoch may be a recovery's, even if one was announced")
+    func recoveryAfterVoiding() {
+        var scene = Scene()
+        scene.tokens.readIfDue(at: scene.now)
+        scene.list(through: 90)
+        scene.tokens.tokensVoided(in: Self.group)
+        scene.tokens.readIfDue(at: scene.now)
+        scene.tokens.read(nil, of: Self.group, at: scene.now)
+        let later: Instant = scene.now + .seconds(1)
+        scene.tokens.readIfDue(at: later)
+        _ = scene.lines()
+        let page = MembershipAnswer.lastRevocations(through: LogIndex(95), TokenEpoch(5), [])
+        scene.tokens.read(page, of: Self.group, at: later)
+        #expect(scene.lines() == ["forget indexes", "read after i0"])
+    }
+
     @Test("voided tokens are acknowledged only with the new epoch")
     func voided() {
         var scene = Scene()
