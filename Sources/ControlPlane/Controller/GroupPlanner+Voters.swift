@@ -86,6 +86,9 @@ extension GroupPlanner {
     ///
     /// This cannot happen to the coordination group, which exists if a controller runs, or to a
     /// successor, which begins with its parent's state.
+    ///
+    /// A recovered tree may lack the voters of a group that exists. Its leader then writes them
+    /// again. Waiting for that delays nothing, because only a leader can change the voters.
     func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
         tables.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
@@ -110,20 +113,14 @@ extension GroupPlanner {
 
     /// Replaces a voter whose node is being removed or has lost its role, or drops it if the group
     /// has enough voters without it.
-    ///
-    /// A running voter stays until the group has had a leader, because it may be creating the group
-    /// right now. An absent voter whose node is being removed is replaced even before that, because
-    /// that is how an operator ends the group's wait for it. This is safe if the node stays down.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
+        guard !mayBeUncreated(group) else { return nil }
         let unwanted = assigned(group).filter {
             tables.isLeaving($0)
                 || tables.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
-        let away = unwanted.filter { !watch.isPresent($0) }
-        let node: NodeID? =
-            mayBeUncreated(group)
-            ? away.first(where: tables.isLeaving) : away.first ?? unwanted.first
-        guard let node else { return nil }
+        let away: NodeID? = unwanted.first { !watch.isPresent($0) }
+        guard let node = away ?? unwanted.first else { return nil }
         return dropping(node, from: group)
             ?? newcomer(to: group, replacing: node, within: budget).flatMap {
                 change((group, node, $0))

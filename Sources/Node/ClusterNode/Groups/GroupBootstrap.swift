@@ -31,7 +31,7 @@ enum GroupBootstrap {
     ///
     /// A replica probes the other voters until all have answered, which can take long. So a node
     /// that may no longer create the group withdraws the replica's permission. Otherwise a node
-    /// that is cut off could create the group after the controller has replaced it.
+    /// that is cut off could create the group after an operator has rebuilt it on another node.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard !GroupNumbers.isSuccessor(group.id), group.id != GroupNumbers.coordination else {
             return []

@@ -125,6 +125,7 @@ enum GrowthOrder: Hashable, Sendable {
             try requireRoom(without: node, facts)
             try requireGateway(without: node, facts)
             for group in facts.groups(on: node) { try requireQuorum(of: group, facts) }
+            for group in facts.groups(on: node) { try requireFirstLeader(of: group, facts) }
             record.state = .leaving
         }
         var row = RosterStatus(facts)[node] ?? RosterNode(node: node, state: .active)
@@ -191,6 +192,20 @@ enum GrowthOrder: Hashable, Sendable {
         throw Refusal(
             "no_quorum",
             "\(group) has no quorum: start \(silent.names), or see \"clusterctl group recover\"")
+    }
+
+    /// The controller replaces no voter of a new cluster's group before its first leader has
+    /// written its voters, because the old and the new voters could each create the group.
+    private static func requireFirstLeader(
+        of group: ReplicaGroupID, _ facts: GrowthFacts
+    ) throws(Refusal) {
+        guard group != GroupNumbers.coordination, !GroupNumbers.isSuccessor(group),
+            facts.voters(of: group).isEmpty
+        else { return }
+        let message =
+            "\(group) waits for its first leader, and needs all its voters for that: start them,"
+            + " with an empty disk if one is lost"
+        throw Refusal("no_quorum", message).temporary
     }
 
     // MARK: The number of replicas

@@ -161,7 +161,7 @@ struct WayBackTests {
     }
 
     @Test(
-        "a leaving voter stays until its group has had a leader, unless it is away",
+        "a leaving voter stays until its group has had a leader, even if it is away",
         arguments: [false, true])
     func leavingUncreatedGroup(isAway: Bool) throws {
         var world = World(nodes: 1...3, groups: [0, 1, 100])
@@ -170,7 +170,9 @@ struct WayBackTests {
         if isAway { world.stop(1) }
         try world.order(.leaving, for: 1)
         world.run(for: .seconds(900))
-        #expect(world.voters(100) == (isAway ? [2, 3, 4] : [1, 2, 3]))
+        #expect(world.voters(100) == [1, 2, 3])
+        world.follow(seconds: 60)
+        #expect(world.voters(100) == [2, 3, 4])
     }
 
     @Test("an absent voter without the storage role stays until its group has had a leader")
