@@ -171,6 +171,8 @@ class Steps:
         assert all(each["metadata"]["name"].split("-")[0] in ("no", "data") for each in objects)
         owners = [each for each in objects if each["kind"] in ("StatefulSet", "CronJob", "Job")]
         assert len(owners) == 12
+        founded = release.render("no", {"founded": True})
+        assert "no-init" not in [each["metadata"]["name"] for each in founded]
         for owner in owners:
             pod = owner["spec"].get("jobTemplate", owner)["spec"]["template"]
             assert pod["metadata"].get("annotations") == annotations, owner["metadata"]["name"]

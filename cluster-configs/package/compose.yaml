@@ -27,8 +27,9 @@ services:
     <<: *program
     entrypoint: [clusterctl, secrets, create]
     volumes: ["secrets:/var/lib/rookery/secrets"]
-  # Founds the cluster if all nodes are empty. It never restarts, so a boot founds nothing. It stays
-  # afterwards, because a service that ends would fail "docker compose up --wait".
+  # Founds the cluster if all nodes are empty. A container does that only once, so neither a boot nor
+  # a further "up" founds another cluster while the volumes are missing. It stays afterwards, because
+  # a service that ends would fail "docker compose up --wait".
   init:
     <<: *program
     restart: "no"
@@ -37,7 +38,10 @@ services:
     entrypoint:
       - sh
       - -ec
-      - rm -f /tmp/done; clusterctl cluster init --wait 120; touch /tmp/done; exec sleep infinity
+      - |
+        test -e /tmp/done || clusterctl cluster init --wait 120
+        touch /tmp/done
+        exec sleep infinity
     healthcheck: { <<: *health, start_period: 2m, test: [CMD, test, -e, /tmp/done] }
     volumes: ["secrets:/var/lib/rookery/secrets:ro"]
   n1:

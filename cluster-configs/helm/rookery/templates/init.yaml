@@ -2,7 +2,7 @@
 Empty nodes wait for the order to found a cluster. This is an ordinary job: "helm install --wait"
 would run a post-install hook only after the nodes are ready.
 */}}
-{{- if and .Release.IsInstall (not .Values.restore) }}
+{{- if and .Release.IsInstall (not .Values.founded) (not .Values.restore) }}
 {{- $labels := print (include "rookery.labels" .) "\napp.kubernetes.io/component: init" }}
 apiVersion: batch/v1
 kind: Job
