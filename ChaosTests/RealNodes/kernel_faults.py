@@ -61,6 +61,9 @@ class SteeredCluster(NamespaceCluster):
         command: list[str | Path] = super().command(self.programs_folder / program, *arguments)
         return command
 
+    def needs_order(self, node: int, program: str) -> bool:
+        return True
+
     def terms_led_by(self, node: int) -> dict[int, int]:
         """The term of each group of `GROUPS` that the node leads."""
         status, text = self.ask("/admin/v1/groups", node=node)

@@ -99,6 +99,7 @@ class Machines:
         self.follow("3. Set their owner")
         self.follow("4. Start")
         # The manual's 60 s are for real machines.
+        first.run(f"{CLUSTERCTL} cluster init --wait 300")
         self.await_green()
         self.follow("5. Check")
 

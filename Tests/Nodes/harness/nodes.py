@@ -165,11 +165,14 @@ class Cluster(contextlib.ExitStack):
         program = self.programs.get(node, PROGRAMS) / program
         return [program, "--config", file, "--node", str(node + 1), *options]
 
+    def needs_order(self, node, program):
+        """Other programs are those of earlier releases, which found a cluster by themselves."""
+        return self.programs.get(node, PROGRAMS) / program == PROGRAMS / "chatnode"
+
     def start_node(self, node, *options, program="chatnode"):
         command = self.node_command(node, *options, program=program)
-        # Nodes of earlier releases need no order.
-        is_current = self.programs.get(node, PROGRAMS) / program == PROGRAMS / "chatnode"
-        if self.is_first_start and is_current and not any(self.folder.glob("state/n*/wal-*")):
+        is_new = self.is_first_start and not any(self.folder.glob("state/n*/wal-*"))
+        if is_new and self.needs_order(node, program):
             self.found()
         self.is_first_start = False
         with open(self.folder / "log", "ab") as log:
