@@ -36,8 +36,7 @@ enum ChatNodeCommand {
                             INDEX". Its log stays as it is. Repeat the option for other groups
           --keep-log NUMBER  use the log that this node holds back, or has set aside, because a peer
                              remembers more of it. The node logs the number. What only that peer has
-                             is given up. Given again, the option does nothing. It also keeps a new
-                             cluster that has given way to an older one
+                             is given up. Given again, the option does nothing
 
         The log goes to standard error. After SIGHUP the node reads FILE again and goes on: the
         limits in "gateway", "trustedNetworks" and the secret "bucket" count at once, all else at

@@ -25,9 +25,8 @@ public struct Redundancy {
             sentences(
                 .groupLost, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
                 .historyUnreadable, .secretsDiffer, .restartBlocked, .groupHalted)
-            // These four count only when they are critical: a certificate has expired, a disk is
-            // nearly full, an older cluster counts this cluster's nodes as its own, or the S3
-            // bucket has lost attachments or is going to.
+            // These three count only when they are critical: a certificate has expired, a disk is
+            // nearly full, or the S3 bucket has lost attachments or is going to.
             + diagnosis.filter {
                 $0.isEndedCertificate || $0.isNearlyFullDisk || $0.isLossInBucket
             }.map(\.what)
