@@ -171,7 +171,9 @@ struct GroupRecoverCommand: Command {
                 || !voters.contains { $0.node == node }
                     && !summary.replicas.contains { $0.node == node && !$0.members.isEmpty }
         }
-        let newer = candidates.filter {
+        // A replica that is not halted matters if the halted one lacks entries before its index.
+        let isWhole: Bool = replica.haltedAt.map { replica.last.next >= $0 } ?? false
+        let newer = (isWhole ? halted : summary.replicas).filter {
             ($0.lastTerm ?? $0.term, $0.last) > (replica.lastTerm ?? replica.term, replica.last)
                 && !$0.members.isEmpty
         }
@@ -180,7 +182,7 @@ struct GroupRecoverCommand: Command {
             group: summary.group, source: replica.node,
             committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: last,
             droppedCount: last.distance(to: replica.last), gone: gone.map(\.node),
-            nodesWithout: without, newer: newer.map(\.node))
+            nodesWithout: without, newer: newer.map(\.node), hasHaltedReplica: !halted.isEmpty)
     }
 
     private func carryOut(
@@ -230,8 +232,9 @@ private struct PlannedRecovery {
     /// The nodes of `gone` that answer, those with halted replicas, and other nodes that answer and
     /// have neither a vote nor data.
     let nodesWithout: [NodeID]
-    /// Nodes that answer with a newer log than the one that `--from` has chosen.
+    /// Nodes that answer with a newer log than the chosen one.
     let newer: [NodeID]
+    let hasHaltedReplica: Bool
     /// The format that the cluster writes.
     var format: ClusterFormat = .oldestServed
     /// Nil until the recovery is carried out.
@@ -242,9 +245,12 @@ private struct PlannedRecovery {
     private var unprotected: [String] {
         let unfinished: [String] =
             outcome == .begun ? ["\(group) has no leader yet: see \"clusterctl problems\""] : []
-        return newer.map {
-            "\($0) has a newer log, which is removed: leave out --from to use the newest"
-        } + unfinished + remainingWork
+        let advice: String =
+            hasHaltedReplica ? "halt it too, and leave out --from" : "leave out --from"
+        let removed: [String] = newer.map {
+            "\($0) has a newer log, which is removed: \(advice) to use the newest"
+        }
+        return removed + unfinished + remainingWork
     }
 
     /// What the recovery leaves to the operator.
