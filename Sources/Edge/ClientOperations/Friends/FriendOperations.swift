@@ -167,26 +167,58 @@ struct Block: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("blockUser", answers: [204: .nothing])
-    private let command: AccountCommand
+    private var change: BlockChange
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        command = AccountCommand(request.user, .block(try request.id()))
+        change = try BlockChange(request, blocks: true)
     }
 
-    func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
+    var hasChangedNothing: Bool { change.wasMadeAlready }
+    func start() -> Step { change.nextQuestion }
+    mutating func next(_ answer: ClusterResponse) -> Step? { change.next(answer) }
 }
 
 struct Unblock: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/blocks/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("unblockUser", answers: [204: .nothing])
-    private let command: AccountCommand
+    private var change: BlockChange
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        command = AccountCommand(request.user, .unblock(try request.id()))
+        change = try BlockChange(request, blocks: false)
     }
 
-    func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
+    var hasChangedNothing: Bool { change.wasMadeAlready }
+    func start() -> Step { change.nextQuestion }
+    mutating func next(_ answer: ClusterResponse) -> Step? { change.next(answer) }
+}
+
+/// The steps of `Block` and `Unblock`. The command's reply comes from the direct chat, and does not
+/// say whether the block existed. So a call that is audited looks that up first.
+private struct BlockChange: Sendable {
+    private let block: UserBlock
+    private let blocks: Bool
+    private var mustLookUp: Bool
+    private(set) var wasMadeAlready = false
+
+    init(_ request: OperationRequest, blocks: Bool) throws(ErrorReport) {
+        let other: UserID = try request.id()
+        block = UserBlock(by: request.user, user: other)
+        self.blocks = blocks
+        mustLookUp = request.isFromKey
+    }
+
+    var nextQuestion: Step {
+        if mustLookUp { return .ask(.lookUp(.blocks(among: [block]))) }
+        let command = AccountCommand(block.by, blocks ? .block(block.user) : .unblock(block.user))
+        return .ask(.decide(.account(command)))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        guard mustLookUp else { return answer.endIfApplied }
+        guard case .found(.blocks(let found)) = answer else { return nil }
+        mustLookUp = false
+        wasMadeAlready = found.contains(block) == blocks
+        return nextQuestion
+    }
 }

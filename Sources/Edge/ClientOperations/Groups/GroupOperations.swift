@@ -83,6 +83,9 @@ struct CreateInvite: Operation {
     private let key: Bytes
     /// Whether a server key makes the call, and need not be a member.
     private let isByKey: Bool
+    /// A retry with an `Idempotency-Key` gets the first attempt's secret instead of this one.
+    private var offered: InviteSecret?
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         // The setting `accounts.reach` can forbid users to contact people outside their chats.
@@ -97,7 +100,8 @@ struct CreateInvite: Operation {
 
     func start() -> Step { .makeSecret }
 
-    func next(_ secret: InviteSecret) -> Step? {
+    mutating func next(_ secret: InviteSecret) -> Step? {
+        offered = secret
         let change = GroupCommand.Change.createInvite(
             Invite(secret: secret, terms: terms), key: key)
         var command = GroupCommand(change, in: chat, by: user)
@@ -105,8 +109,9 @@ struct CreateInvite: Operation {
         return .ask(.decide(.group(command)))
     }
 
-    func next(_ answer: ClusterResponse) -> Step? {
+    mutating func next(_ answer: ClusterResponse) -> Step? {
         guard case .membership(.invited(let secret)) = answer else { return nil }
+        hasChangedNothing = secret != offered
         let code = InviteCode(chat: chat, secret: secret).text
         return .end(.body(status: 201, InviteAnswer(code: code).encoded()))
     }
@@ -175,6 +180,7 @@ struct JoinGroup: Operation {
         "POST /v1/invites/{key}", .user, onBehalf: .needs(.members), audit: .forKeys)
     static let contract = Contract("joinGroup", answers: [200: .conversationAnswer])
     private let command: GroupCommand
+    private(set) var hasChangedNothing = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let code = try InviteCode(request.ids[0])
@@ -183,10 +189,11 @@ struct JoinGroup: Operation {
 
     func start() -> Step { .ask(.decide(.group(command))) }
 
-    func next(_ answer: ClusterResponse) -> Step? {
+    mutating func next(_ answer: ClusterResponse) -> Step? {
         guard case .membership(.settled(let chat, _, let seq, _)) = answer else {
             return answer.unknownInvite
         }
+        hasChangedNothing = answer.isSettledAlready
         return .end(.body(status: 200, ConversationAnswer(chat: chat, seq: seq).encoded()))
     }
 }

@@ -32,6 +32,7 @@ struct ExternalReferenceTests {
             #expect(
                 rig.asked.map(\.question) == [.lookUp(.app(.owners(users: ["a/b"], chats: [])))])
             rig.answer(Self.owner(user))
+            rig.answer(.found(.blocks([])))
             let block = AccountCommand(Rig.user(0), .block(UserID(user)))
             #expect(rig.asked.map(\.question) == [.decide(.account(block))])
             rig.answer(.membership(.recorded))

@@ -287,6 +287,26 @@ struct RoleTests {
         #expect(entries.map(\.result) == calls.flatMap { _ in ["done", "unchanged"] })
     }
 
+    @Test("a repeated invite, and a key's repeated block, are not audited as done")
+    func unchangedInviteAndBlock() throws {
+        var scene = try RoleScene()
+        var owner: Person = try scene.person(.owner)
+        owner.idempotencyKey = "again"
+        let bot: Person = try scene.person(.bot)
+        let block: String = try "/v1/blocks/" + scene.person(.outsider).user.digits
+        let calls: [(String, String, Person)] = [
+            ("POST /v1/chats/\(scene.group.digits)/invites", "{}", owner),
+            ("PUT \(block)", "", bot), ("DELETE \(block)", "", bot),
+        ]
+        for (call, body, person) in calls {
+            let first: UInt64 = try scene.newAuditEntries().map(\.number).max() ?? 0
+            for _ in 1...2 { try scene.cluster.perform(call, body, by: person) }
+            let entries = try scene.newAuditEntries().filter { $0.number > first }
+            let results: [String] = entries.sorted { $0.number < $1.number }.map(\.result)
+            #expect(results == ["done", "unchanged"], "\(call)")
+        }
+    }
+
     @Test("an admin who removes all of their own messages is no moderator")
     func ownMessages() throws {
         var scene = try RoleScene()
