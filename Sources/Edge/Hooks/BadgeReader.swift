@@ -154,8 +154,7 @@ struct BadgeReader: HookReader {
             guard let row = rows.first else { return }
             let hasUnread = row.unread > 0 || row.details?.news?.replies ?? 0 > 0
             guard hasUnread || change.subject != .chat(row.chat) else { return }
-            // The read position is unchanged, so only the time makes the event's id new.
-            updates.add(row.read, of: change.user, in: row.chat, needsTime: true, at: now)
+            updates.add(row.read, of: change.user, in: row.chat, at: now)
         // The user has left the chat, which causes its own event, or the account has ended.
         case .page(.refused(.notFound)), .found(.refused(.notFound)): return
         // The query has failed. Check the change again after a pause.

@@ -53,8 +53,8 @@ package struct HookEvent: Sendable {
         var isSilent = false
         /// Whether the chat is a chat request that the user has not accepted.
         var isRequest = false
-        /// The id of a silent event contains the user's read position. If an earlier event may have
-        /// had the same position, this time is set, and makes the id unique.
+        /// Makes the id of a silent event unique; nil for other events. The read position alone
+        /// would not: it stays when a user reads a thread, and returns after a restore.
         var madeAt: WallTime?
         var friendRequest: FriendRequest?
 

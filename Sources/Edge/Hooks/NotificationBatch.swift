@@ -27,10 +27,6 @@ struct NotificationBatch: Sendable {
         var isOnlyJoin = false
         /// Whether the member gets a silent event, which has a new unread total and no message.
         var isSilent = false
-        /// Whether the silent event's id must include the time. The id is otherwise made of the
-        /// chat, `after` and the device. But the total can change while `after` stays the same, as
-        /// when the member reads a thread, and the new event would then look like a duplicate.
-        var needsTime = false
         /// Whether the silent event is left out if it would have no total.
         var needsTotal = false
         /// Whether the silent event is left out if the chat is a chat request that the member has
@@ -195,7 +191,7 @@ struct NotificationBatch: Sendable {
                 var receiver = HookEvent.Receiver(user: member.user, device: device)
                 receiver.isSilent = member.isSilent
                 receiver.isRequest = notice.message?.isRequest == true
-                receiver.madeAt = member.needsTime ? beganAt : nil
+                receiver.madeAt = member.isSilent ? beganAt : nil
                 return notice.message.map {
                     target.event($0, in: member.chat, from: sender, for: receiver, total: total)
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)

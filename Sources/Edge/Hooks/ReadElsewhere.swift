@@ -41,19 +41,15 @@ package struct ReadElsewhere: Sendable {
 
     /// Records that a user has read messages of a chat.
     ///
-    /// - Parameters:
-    ///   - left: what is still unread in the chat.
-    ///   - isThread: whether the user has read a thread. `mark` then only has the user's unchanged
-    ///     position in the chat.
-    mutating func record(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant)
-    {
+    /// - Parameter left: what is still unread in the chat.
+    mutating func record(_ mark: Mark, left: UnreadCounts, at now: Instant) {
         guard let read = mark.read else { return }
         let key = Key(chat: mark.chat, user: mark.user)
         let wasQuiet = quiet.contains(key)
         if wasQuiet || left.total == 0 { quiet.insert(key) }
         guard !wasQuiet else { return }
         if left.total == 0 { counted.remove(key) }
-        updates.add(read, of: mark.user, in: mark.chat, needsTime: isThread, at: now)
+        updates.add(read, of: mark.user, in: mark.chat, at: now)
     }
 
     /// Records that a badge on the user's devices counts these chats, whichever chat its
@@ -87,7 +83,7 @@ package struct ReadElsewhere: Sendable {
             return
         }
         let member = SilentUpdates.Member(
-            chat: key.chat, user: key.user, after: read, isSilent: true, needsTime: true,
+            chat: key.chat, user: key.user, after: read, isSilent: true,
             skipsRequest: author != nil && countRetraction(for: key))
         updates.add(member, at: now)
     }

@@ -30,22 +30,15 @@ struct SilentUpdates: Sendable {
     var nextDue: Instant? { line.first?.due }
 
     /// Plans an event for a user who has read the chat up to `read`.
-    ///
-    /// - Parameter needsTime: whether the event's id must include the time, because an earlier
-    ///   event may have had the same `read`. The new event would then look like a duplicate.
-    mutating func add(
-        _ read: SequenceNumber, of user: UserID, in chat: ChatID, needsTime: Bool, at now: Instant
-    ) {
-        let member = Member(
-            chat: chat, user: user, after: read, isSilent: true, needsTime: needsTime)
-        add(member, at: now)
+    mutating func add(_ read: SequenceNumber, of user: UserID, in chat: ChatID, at now: Instant) {
+        add(Member(chat: chat, user: user, after: read, isSilent: true), at: now)
     }
 
     /// Retries an event that has failed, only for its own device.
     mutating func retry(_ event: HookEvent, for receiver: HookEvent.Receiver, at now: Instant) {
         let member = Member(
             chat: event.chat, user: receiver.user, after: event.seq, isSilent: true,
-            needsTime: receiver.madeAt != nil, devices: [receiver.device.device])
+            devices: [receiver.device.device])
         add(member, at: now)
     }
 
@@ -54,7 +47,6 @@ struct SilentUpdates: Sendable {
         var merged = member
         if let earlier = members[key] {
             if earlier.chat == member.chat { merged.after = max(earlier.after, member.after) }
-            merged.needsTime = earlier.needsTime || member.needsTime
             merged.needsTotal = earlier.needsTotal && member.needsTotal
             merged.skipsRequest = earlier.skipsRequest && member.skipsRequest
             merged.devices = earlier.devices.flatMap { member.devices?.union($0) }

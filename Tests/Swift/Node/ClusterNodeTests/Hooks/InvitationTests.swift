@@ -112,7 +112,8 @@ struct InvitationTests {
         }
         #expect(scene.kinds(after: 3) == ["added", "unread"])
         let event = try #require(scene.cluster.hook.accepted.last)
-        #expect(event["event"]?.string == "\(group)-2-2-unread")
+        let id: String = try #require(event["event"]?.string)
+        #expect(id.hasPrefix("\(group)-2-2-") && id.hasSuffix("-unread"))
         #expect(event["unread_total"] == 0)
     }
 
