@@ -75,7 +75,7 @@ struct NotificationReader: HookReader {
                 guard target.wantsSilentEvents, update.isAfterReading else { continue }
                 for member in update.members {
                     let mark = Mark(chat: update.chat, user: member.user, read: member.read)
-                    reads.record(mark, left: member.left, isThread: true, at: now)
+                    reads.record(mark, left: member.left, at: now)
                 }
             case .retracted(let positions, let author):
                 // A deletion, an edit or an erasure may have lowered these members' unread counts.
@@ -213,7 +213,7 @@ struct NotificationReader: HookReader {
     private mutating func recount(_ members: [NotificationBatch.Member], at now: Instant) {
         recountsAt = now + Self.totalsPause
         for var member in members {
-            (member.needsTotal, member.needsTime) = (true, true)
+            member.needsTotal = true
             recounts.add(member, at: now)
         }
     }

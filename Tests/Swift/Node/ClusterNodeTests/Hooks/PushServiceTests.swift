@@ -154,7 +154,10 @@ struct PushServiceTests {
         #expect(events.map { $0["read"] } == [5, 5, 5])
         #expect(events.map { $0["unread_total"] } == [2, 1, 0])
         let ids = events.compactMap { $0["event"]?.string }
-        #expect(ids.first == "\(scene.chat.digits)-5-2-unread" && Set(ids).count == 3)
+        #expect(Set(ids).count == 3)
+        // Even the first has a time, because a restore can bring its position back.
+        let times: [Int64?] = ids.map { Int64($0.split(separator: "-")[3]) }
+        #expect(times.allSatisfy { $0 ?? 0 >= Cluster.wallStart })
     }
 
     @Test func `a host that fails costs only its own notifications, and they follow`() throws {
