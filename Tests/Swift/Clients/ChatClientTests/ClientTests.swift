@@ -28,6 +28,25 @@ struct ClientTests {
         }
     }
 
+    @Test func `the deletion of a chat succeeds although its answer is lost`() async throws {
+        try await ProxiedCluster.run { cluster in
+            let transport = TestTransport()
+            // The client gives up when every address has failed once.
+            var options = ClientOptions(urls: cluster.options.urls + cluster.options.urls)
+            options.transport = transport
+            let anna = cluster.keep(
+                try await RookeryClient.register("anna", password: ProxiedCluster.password, options)
+            )
+            let ben = try await cluster.user("ben")
+            let chat = try await anna.createGroup(nil, members: [ben.user])
+            transport.state.withLock { $0.breaksAtNoContent = true }
+            try await anna.deleteChat(chat)
+            let isPending: Bool = transport.state.withLock { $0.breaksAtNoContent }
+            #expect(!isPending)
+            #expect(try await failure { try await anna.deleteChat(chat) }?.code == .notFound)
+        }
+    }
+
     @Test func `close first sends what waits, or the sends throw`() async throws {
         try await ProxiedCluster.run { cluster in
             let (anna, ben) = (try await cluster.user("anna"), try await cluster.user("ben"))

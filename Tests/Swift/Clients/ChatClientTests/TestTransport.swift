@@ -9,6 +9,8 @@ final class TestTransport: ClientTransport {
         var isOffline = false
         /// The node gets the client's bytes, but its answers are lost.
         var losesAnswers = false
+        /// The next answer with status 204 is lost, and its connection breaks.
+        var breaksAtNoContent = false
         /// The connections that the library has not closed.
         var openCount = 0
     }
@@ -38,6 +40,11 @@ final class TestTransport: ClientTransport {
         func receive(into events: TransportEvents) {
             var buffer = [UInt8](repeating: 0, count: 64 << 10)
             while case let count = read(socket, &buffer, buffer.count), count > 0 {
+                let isNoContent: Bool = buffer[..<count].starts(with: "HTTP/1.1 204".utf8)
+                if isNoContent, transport.state.withLock(\.breaksAtNoContent) {
+                    transport.state.withLock { $0.breaksAtNoContent = false }
+                    break
+                }
                 if !transport.state.withLock(\.losesAnswers) {
                     events.received(Array(buffer[..<count]))
                 }

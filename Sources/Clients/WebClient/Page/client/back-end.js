@@ -141,9 +141,11 @@ export class BackEnd {
     let mayChooseID = method === "POST" && path.endsWith("/messages") && !body?.client_id;
     if (mayChooseID) body = { ...body, client_id: streamID ?? createClientID(this.#client.time) };
     const isDeletion = method === "DELETE" && /^\/v1\/chats\/[^/]+$/.test(path);
+    let mayHaveRun = false;
+    const onFailure = () => (mayHaveRun = true);
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const answer = await endpoints.fetch(method, path, { body, token, headers });
+        const answer = await endpoints.fetch(method, path, { body, token, headers, onFailure });
         if (answer.ignored) this.#events.emit("ignored", { method, path, fields: answer.ignored });
         return answer;
       } catch (/** @type {any} */ error) {
@@ -153,8 +155,8 @@ export class BackEnd {
           mayChooseID = false;
           continue;
         }
-        // The earlier attempt may have deleted it, and lost only its answer.
-        if (isDeletion && attempt > 1 && error.code === "not_found") return {};
+        // An earlier request may have deleted it, and lost only its answer.
+        if (isDeletion && mayHaveRun && error.code === "not_found") return {};
         const persists = streamID && !this.#client.isClosed;
         if (!error.isTemporary || (attempt >= BACK_END_ATTEMPTS_MAXIMUM && !persists)) throw error;
         await pause(error.after_ms ?? Math.min(250 * attempt, BACK_END_PAUSE_MILLISECONDS_MAXIMUM));
