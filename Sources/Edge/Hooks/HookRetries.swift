@@ -45,10 +45,12 @@ package struct HookRetries: Sendable {
     }
 
     package struct Limits: Sendable {
-        package static let hook = Limits(events: 1_000, requests: 8, strikes: 4)
+        package static let hook = Limits(
+            events: 1_000, requests: 8, strikes: 4, backoff: HookRetries.briefBackoff)
         /// The limits for a push service. Clients can register tokens that fail, so `strikes`
         /// exceeds the number of devices that one user can have.
-        package static let service = Limits(events: 1, requests: 256, strikes: 64)
+        package static let service = Limits(
+            events: 1, requests: 256, strikes: 64, backoff: .seconds(300))
 
         /// The most events in one request.
         let events: Int
@@ -56,6 +58,8 @@ package struct HookRetries: Sendable {
         let requests: Int
         /// After this many lanes have failed in a row, the route gets one request a second.
         let strikes: Int
+        /// The longest wait after a failure, unless the server asks for more.
+        let backoff: Duration
     }
 
     /// The key of a hold. A device's notifications of one topic, such as one chat, share a hold.
@@ -103,7 +107,6 @@ package struct HookRetries: Sendable {
         var blamedSince: Instant?
     }
 
-    private static let pauseMaximum: Duration = .seconds(300)
     /// After all requests have failed for this long, the route counts as *parked*: see `isParked`.
     static let parkingDelay: Duration = .seconds(600)
     /// A notification that has been to blame for failures for this long is given up, because a late
@@ -112,9 +115,9 @@ package struct HookRetries: Sendable {
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)
     private static let holdsMaximum = 1 << 15
-    /// The longest wait of a lane while nothing else gets through either. The fault is probably the
-    /// server's, so the lane must follow soon when the server works again.
-    private static let outageWaitMaximum: Duration = .seconds(32)
+    /// The longest wait at a hook, and of a notification while no other gets through either. So
+    /// what has failed follows within a minute when the server works again.
+    private static let briefBackoff: Duration = .seconds(32)
     /// An answer that takes longer is near the time limit, so a larger request may run into that.
     private static let slowAnswer: Duration = .seconds(10)
 
@@ -301,8 +304,8 @@ package struct HookRetries: Sendable {
         // A newer notification begins with the shortest wait.
         if hold.lane != lane { hold.failuresCount = 0 }
         (hold.lane, hold.failedAt) = (lane, now)
-        let backoff = Self.pause(after: hold.failuresCount)
-        hold.retryAt = now + wait(isBlamed ? backoff : min(backoff, Self.outageWaitMaximum))
+        let longest: Duration = isBlamed ? limits.backoff : Self.briefBackoff
+        hold.retryAt = now + wait(min(Self.pause(after: hold.failuresCount), longest))
         (hold.eventsMaximum, hold.acceptedCount) = (1, acceptedCount)
         hold.failuresCount += 1
         if holds.count < Self.holdsMaximum || holds[subject] != nil { holds[subject] = hold }
@@ -317,8 +320,9 @@ package struct HookRetries: Sendable {
     ) {
         var pause = failure.pause
         if failure.cause == .unreached || failure.cause == .service && !isBlamed {
+            let backoff: Duration = min(Self.pause(after: pausesCount), limits.backoff)
             // Requests that were in flight together count once.
-            if sent >= pausedAt { pause = max(pause, Self.pause(after: pausesCount)) }
+            if sent >= pausedAt { pause = max(pause, backoff) }
         } else if strikesCount >= limits.strikes, !isBlamed {
             pause = max(pause, Self.pause(after: 0))
         } else if failure.cause == .unanswered, !isBlamed {
@@ -336,6 +340,6 @@ package struct HookRetries: Sendable {
     }
 
     private static func pause(after earlierFailures: Int) -> Duration {
-        min(.seconds(1 << min(earlierFailures, 9)), pauseMaximum)
+        .seconds(1 << min(earlierFailures, 9))
     }
 }

@@ -332,9 +332,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Check the service, its lifecycle rules, the secret `bucket` and the node's firewall."
                 + " Then run `clusterctl bucket check`."
         case .hookParked:
-            "Repair the service at the hook's URL, or make it faster. The node tries again"
-                + " every 5 minutes. To give up an event that the problem names, let the service"
-                + " answer 2xx to it."
+            "Repair the service at the hook's URL, or make it faster. The node keeps trying."
+                + " To give up an event that the problem names, let the service answer 2xx to it."
         case .pushFailing:
             "Check the section `push`, the service's secret, and the node's clock and firewall."
                 + " Then try `clusterctl push test`."

@@ -10,9 +10,9 @@ struct HookRetriesTests {
     private static let refused = HookRetries.Failure(cause: .refused, reason: "400")
     private static let unreached = HookRetries.Failure(cause: .unreached, reason: "no route")
 
-    @Test("the pauses for a server that cannot be reached double, up to five minutes")
-    func pauses() {
-        var retries = HookRetries(.hook)
+    @Test("the pauses for a server that cannot be reached double", arguments: [true, false])
+    func pauses(isHook: Bool) {
+        var retries = HookRetries(isHook ? .hook : .service)
         var now = Self.start
         var pauses: [Duration] = []
         for _ in 0..<11 {
@@ -22,7 +22,8 @@ struct HookRetriesTests {
             now = next
         }
         let expected: [Int] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300]
-        #expect(pauses == expected.map { Duration.seconds($0) })
+        let longest: Int = isHook ? 32 : 300
+        #expect(pauses == expected.map { Duration.seconds(min($0, longest)) })
     }
 
     @Test("requests that were in flight together count as one failure")

@@ -62,6 +62,22 @@ struct RecoveryTests {
         }
     }
 
+    @Test func `also for a chat that kept failing while others passed`() {
+        var retries = HookRetries(.hook)
+        let (failing, passing) = (Self.lane(0, ofHook: true), Self.lane(1, ofHook: true))
+        let failure = HookRetries.Failure(cause: .refused, reason: "500")
+        var now: Instant = Instant(nanoseconds: 0) + .seconds(1)
+        for _ in 0..<20 {
+            _ = retries.record(failure, of: [failing], sent: now, at: now)
+            retries.recordSuccess(of: [passing], sent: now, at: now)
+            let next: Instant = retries.retryTime(of: failing)
+            #expect(next > now && next <= now + .seconds(32))
+            now = next
+        }
+        retries.recordSuccess(of: [failing], sent: now, at: now)
+        #expect(retries.eventsMaximum(with: failing) == 1_000)
+    }
+
     @Test func `requests to a server that needs time for each event stay below the time limit`() {
         var retries = HookRetries(.hook)
         let lane = Self.lane(0, ofHook: true)

@@ -67,7 +67,7 @@ struct HookTests {
         #expect(try scene.problems().isEmpty)
         scene.cluster.pass(.seconds(300))
         #expect(try scene.problems().contains("hook dead is parked"))
-        #expect(scene.cluster.hook.posts.count { $0.hook.name == "dead" } == 11)
+        #expect(scene.cluster.hook.posts.count { $0.hook.name == "dead" } == 32)
         scene.cluster.hook = TestHook()
         #expect(scene.texts(after: 300) == ["one", "two"])
         #expect(try scene.problems().isEmpty)
@@ -95,7 +95,7 @@ struct HookTests {
         #expect(!scene.texts(after: 300).contains("after"))
         #expect(try scene.problems().contains("hook app is parked at event 1-3-"))
         scene.cluster.hook = TestHook()
-        #expect(scene.texts(after: 301) == ["poison", "after"])
+        #expect(scene.texts(after: 40) == ["poison", "after"])
         #expect(try scene.problems().isEmpty)
     }
 
