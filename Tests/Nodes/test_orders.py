@@ -4,7 +4,7 @@ import http.client
 import json
 import unittest
 
-from harness.nodes import PASSWORD, Cluster, message
+from harness.nodes import PASSWORD, Cluster, attempts, message
 
 
 class Orders(unittest.TestCase):
@@ -111,3 +111,17 @@ class Orders(unittest.TestCase):
         self.call(self.key, f"PATCH {chat}", {"frozen": False})
         self.assertNotIn("frozen", self.call(cleo, f"GET {chat}"))
         self.call(cleo, f"POST {chat}/messages", message("Thanks"), 201)
+
+    def test_moderation_and_the_deletion_of_accounts_go_on_in_a_frozen_chat(self):
+        eva, finn, gus = self.person("eva"), self.person("finn"), self.person("gus")
+        chat = self.group(eva, finn, gus)
+        self.call(finn, f"POST {chat}/messages", message("Watch out"), 201)
+        self.call(self.key, f"PATCH {chat}", {"frozen": True})
+        self.call(self.plain_key, f"DELETE {chat}/messages?from={finn['user']}")
+        self.assertNotIn("Watch out", json.dumps(self.call(gus, f"GET {chat}/messages")))
+        self.call(self.key, f"DELETE {chat}/members/{finn['user']}?ban=true")
+        self.call(eva, "DELETE /v1/users/me", {"password": PASSWORD}, 204)
+        for _ in attempts("the owner's successor"):
+            members = self.call(gus, f"GET {chat}/members")["members"]
+            if [(one["user"], one["role"]) for one in members] == [(gus["user"], "owner")]:
+                break

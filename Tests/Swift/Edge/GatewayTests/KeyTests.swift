@@ -34,6 +34,20 @@ struct KeyTests {
         #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(key.bot))])
     }
 
+    @Test("the rate of a connection does not stop a key")
+    func rate() throws {
+        var rig = Rig {
+            $0.messagesPerSecond = 20
+            $0.messagesBurst = 5
+        }
+        let client = try greeting(&rig)
+        rig.answer(.found(.app(.key(key, .active))))
+        _ = try rig.frames(on: client)
+        for _ in 0..<50 { rig.text(#"{"op":"ping"}"#, on: client) }
+        #expect(try rig.frames(on: client).count == 50)
+        #expect(rig.closed.isEmpty)
+    }
+
     @Test("a revocation that overtakes the look-up refuses the session")
     func overtaken() throws {
         var rig = Rig()

@@ -261,6 +261,19 @@ struct PushServiceTests {
         #expect(scene.cluster.hook.delivered.map(\.token).sorted() == ["bad", "good"])
     }
 
+    @Test(.needsOptimizer, arguments: [23, 25])
+    func `a notification is dropped once its message is a day old`(hours: Int) throws {
+        var scene = try Self.scene()
+        scene.cluster.hook.outcome = { _ in .serviceFailed(retryAfter: .seconds(20)) }
+        try scene.write("old")
+        scene.cluster.pass(.seconds(5))
+        scene.cluster.nodes[0].wallOffset = Int64(hours) * 3_600_000
+        scene.cluster.hook = TestHook()
+        scene.cluster.pass(.seconds(40))
+        let texts: [String] = scene.cluster.hook.delivered.compactMap { $0.message?.text }
+        #expect(texts.count == (hours < 24 ? 1 : 0))
+    }
+
     @Test func `a notice that must wait for 15 minutes silences neither its chat nor others`()
         throws
     {
