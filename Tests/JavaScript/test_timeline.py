@@ -30,6 +30,9 @@ class Timeline(unittest.TestCase):
     def test_withheld_profiles_stay_and_are_asked_for_at_a_sign_of_life(self):
         self.run_script("people.mjs")
 
+    def test_a_retried_deletion_of_a_chat_succeeds(self):
+        self.run_script("back-end.mjs")
+
     def test_stored_pictures_are_bounded(self):
         self.run_script("stored-pictures.mjs")
 
