@@ -313,6 +313,8 @@ def load_parts() -> Iterator[Part]:
     yield long("imports", "more seeds of imports, and large ones", imports)
     sealed = real_nodes("large_sealed_chat.py")
     yield long("sealed-chat", "a large sealed chat while leaders die", sealed)
+    freed = real_nodes("deleted_orders.py")
+    yield long("deleted-orders", "a deleted order leaves at most 32 bytes", freed)
     split = real_nodes("large_split.py")
     yield long("large-split", "a split under load; it needs 15 GiB of disk", split)
     store = real_nodes("large_store.py")

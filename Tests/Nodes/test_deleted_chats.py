@@ -87,6 +87,23 @@ class DeletedChats(unittest.TestCase):
             if not files_with(self.cluster, b"secret "):
                 break
 
+    def test_a_purge_frees_an_order_and_a_device_that_was_away_learns_of_it(self):
+        order = {"kind": "group", "members": [self.ben.id], "external": "freed-order"}
+        chat = self.key.call("POST", "/v1/chats", order)["chat"]
+        self.ben.post(chat, "where is it?")
+        cursor = self.ben.call("GET", "/v1/chats")["cursor"]
+        self.key.call("DELETE", f"/v1/chats/{chat}")
+        self.assertEqual(self.await_leave(chat)["external"]["chat"], "freed-order")
+        for _ in attempts("a reset of the list"):
+            self.cluster.control("storage", "purge")
+            page = self.ben.call("GET", f"/v1/chats?cursor={cursor}")
+            if page.get("reset"):
+                break
+        self.assertEqual(page["chats"], [])
+        self.assertEqual(self.key.error("DELETE", f"/v1/chats/{chat}"), "not_found")
+        repeat = self.cluster.control("chat", "delete", chat, "--accept-loss")
+        self.assertEqual(repeat["outcome"], "unchanged")
+
     def test_an_app_deletes_a_group_that_all_have_left(self):
         order = {"kind": "group", "members": [self.anna.id], "external": "order/2"}
         chat = self.key.call("POST", "/v1/chats", order)["chat"]

@@ -50,7 +50,7 @@ extension MembershipMachine {
         case .outbox(let last, let limit): return outbox(after: last, limit: Int(limit))
         case .counts:
             return .counts(
-                users: UInt64(users.count), chats: UInt64(chats.count),
+                users: UInt64(users.count), chats: UInt64(chats.keptCount),
                 outbox: UInt64(outboxCount))
         case .chatList(let user, let since): return chatList(of: user, since: since)
         case .revocations(let index): return revocations(after: index)

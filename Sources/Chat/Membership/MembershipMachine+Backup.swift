@@ -9,10 +9,15 @@ extension MembershipMachine {
     /// change of a chat at a time, so the message group may have applied one more than it has
     /// confirmed (`delivered`).
     public func forEachChat(_ body: (ChatID, _ versions: ClosedRange<UInt64>) -> Void) {
-        for place in 0..<chats.count {
+        for place in chats.keptPlaces {
             let delivered = UInt64(chats[place].delivered.count)
             body(chats[place].chat, delivered...min(delivered + 1, chats[place].version))
         }
+    }
+
+    /// Whether the chat is deleted, but not freed.
+    public func hasRecordOfDeleted(_ chat: ChatID) -> Bool {
+        index(of: chat).map { chats[$0].isDeleted } ?? false
     }
 
     /// Visits each user whose picture is an attachment.
@@ -25,7 +30,7 @@ extension MembershipMachine {
     /// Visits each group chat whose picture is an attachment. This includes pictures whose change
     /// is still in the outbox.
     public func forEachGroupPicture(_ body: (ChatID, AttachmentID) -> Void) {
-        for place in 0..<chats.count {
+        for place in chats.keptPlaces {
             let avatar = chats[place].extras.settings.avatar
             if let id = avatar.flatMap(AttachmentID.init(text:)) { body(chats[place].chat, id) }
         }

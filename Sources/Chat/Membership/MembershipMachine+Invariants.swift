@@ -28,7 +28,7 @@ extension MembershipMachine {
         // Consequences are the work that a command's caller must wait for. `apply` hands them over.
         invariant(consequences.isEmpty, "a command has left consequences behind")
         for place in 0..<users.count { checkAccount(at: place) }
-        for place in 0..<chats.count { checkChat(at: place) }
+        for place in chats.keptPlaces { checkChat(at: place) }
         checkOutbox()
         crossPartitionQueue.checkInvariants()
         nameIndex.checkInvariants(over: users)
@@ -75,7 +75,7 @@ extension MembershipMachine {
     }
 
     private func checkOutbox() {
-        let pending = (0..<chats.count).filter { !chats[$0].pending.isEmpty }
+        let pending = chats.keptPlaces.filter { !chats[$0].pending.isEmpty }
         let ids = pending.map { chats[$0].chat }
         invariant(chatsInOutbox == ids, "the outbox lists \(chatsInOutbox) instead of \(ids)")
         let count = pending.reduce(0) { $0 + chats[$1].pending.count }
@@ -89,7 +89,7 @@ extension MembershipMachine {
             pointers.rows.isEmpty && crossPartitionQueue.count == 0,
             "an undivided group has pointers or queued commands")
         var lists = [[ChatID]](repeating: [], count: users.count)
-        for place in 0..<chats.count {
+        for place in chats.keptPlaces {
             for member in chats[place].members {
                 guard let index = index(of: member.user) else {
                     unreachable("\(member.user) in \(chats[place].chat) has no account")

@@ -39,6 +39,11 @@ extension MembershipMachine {
     }
 
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {
+        var ahead: ByteReader = reader
+        if try ahead.read(UInt8.self) == ChatRecords.freedTag {
+            reader = ahead
+            return enterFreedChat()
+        }
         let id = nextChat
         let chat = try ChatRecord(from: &reader, chat: id)
         // A group with only some of the partitions has its users' chat lists in the snapshot.
@@ -63,6 +68,11 @@ extension MembershipMachine {
         return true
     }
 
+    mutating func enterFreedChat() {
+        erasuresCount += 1
+        chats.appendFreed()
+    }
+
     mutating func restoreRevocations() {
         var all: [(index: LogIndex, user: UserID)] = []
         for index in 0..<users.count {
@@ -75,10 +85,12 @@ extension MembershipMachine {
     }
 
     /// Checks that each idempotency key with which a user has created a chat names an existing
-    /// chat, and the number (version) of one of its changes. Chats of other groups are skipped.
+    /// chat, and the number (version) of one of its changes. Freed chats and those of other groups
+    /// are skipped.
     func checkCreations(_ reader: ByteReader) throws(DecodeFailure) {
         for index in 0..<users.count {
-            for creation in users[index].creations where holds(creation.chat) {
+            for creation in users[index].creations
+            where holds(creation.chat) && !hasFreed(creation.chat) {
                 guard let chat = self.index(of: creation.chat) else {
                     throw .invalid(what: "creation of \(creation.chat)", offset: reader.offset)
                 }

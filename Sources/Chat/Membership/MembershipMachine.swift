@@ -42,7 +42,7 @@ public struct MembershipMachine: ReplicatedMachine {
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
     /// Ascending by id.
-    var chats = ChunkedArray<ChatRecord>()
+    var chats = ChatRecords()
     /// The id of the newest device.
     var devicesCreated: UInt64 = 0
     /// What the group keeps because of restores and recoveries, such as the ids that it has skipped
@@ -267,8 +267,9 @@ public struct MembershipMachine: ReplicatedMachine {
         restores.users.place(of: user.rawValue, among: users.count)
     }
 
-    /// The chat's index in `chats`; nil if no chat has this id.
+    /// The chat's index in `chats`; nil if no chat has this id, or if it is freed.
     func index(of chat: ChatID) -> Int? {
-        restores.chats.place(of: chat.rawValue, among: chats.count)
+        let place: Int? = restores.chats.place(of: chat.rawValue, among: chats.count)
+        return place.flatMap { chats.isFreed(at: $0) ? nil : $0 }
     }
 }

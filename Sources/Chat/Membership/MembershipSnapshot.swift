@@ -18,12 +18,12 @@ struct MembershipSnapshot: MachineSnapshot {
     let latestTime: WallTime
     let devicesCreated: UInt64
     let users: ChunkedArray<UserState>
-    let chats: ChunkedArray<ChatRecord>
+    let chats: ChatRecords
 
     func encode(into writer: inout ByteWriter) {
         // Reserves more than most states need. Unused pages cost no memory, whereas growing the
         // buffer would copy all of it.
-        writer.expect(1 << 16 + 512 * (users.count + chats.count))
+        writer.expect(1 << 16 + 512 * (users.count + chats.keptCount) + chats.count)
         // The upper bits of the version byte say which parts of `apps` the snapshot has.
         writer.write(version | apps.snapshotFlags)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))
@@ -32,8 +32,7 @@ struct MembershipSnapshot: MachineSnapshot {
         }
         let isFirst = version == Self.firstVersion
         users.readEach { $0.encode(into: &writer, isFirst: isFirst) }
-        writer.write(UInt32(chats.count))
-        chats.readEach { $0.encode(into: &writer) }
+        chats.encode(into: &writer)
         apps.encode(into: &writer)
     }
 }

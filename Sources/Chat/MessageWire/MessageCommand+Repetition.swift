@@ -55,7 +55,9 @@ extension AttachmentCommand {
 extension ExpiryCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
-        case .tick, .purge, .purgeExpired, .date, .releaseFiles, .forgetDeletedChats: true
+        case .tick, .purge, .purgeExpired, .date, .releaseFiles, .forgetDeletedChats,
+            .confirmFreed:
+            true
         // With `acceptTime`, an operator confirms one jump of the clocks, and a late retry would
         // confirm a later jump too. `forgetFiles` takes attachments off the list of those to
         // release, and a late retry would take them off after a later purge has listed them again.

@@ -10,7 +10,7 @@ internal import Base
 // - A chat lists its newest unread messages in `RecentMessages`. Of earlier ones, a member has only
 //   sums (`OlderMessages`). These lie after the member's read position, and before that list.
 // - A chat's list `readers` has exactly its members, and no former member is among them.
-// - A deleted chat has no members, title or settings.
+// - A deleted chat has no members, title or settings, and is in `unfreed`. A freed one has no row.
 // - The chat lists of users have exactly the chats in which they are members.
 // - The totals of the group equal what its chats add up to.
 // - The sizes and indexes of attachments agree with their records.
@@ -26,6 +26,8 @@ extension MessageMachine {
                 unreachable("\(chat) is listed but not found")
             }
             state.checkInvariants(appliedThrough: applied.index)
+            invariant(!hasFreed(chat), "the freed chat \(chat) has a row")
+            invariant(unfreed.contains(chat) == state.isDeleted, "\(chat) and `unfreed` disagree")
             for user in state.readers {
                 invariant(userChats[user].contains(chat), "\(user) does not list \(chat)")
             }

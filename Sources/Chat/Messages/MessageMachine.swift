@@ -69,6 +69,7 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var userChats = UserChats()
     /// The chats that each user has left.
     private(set) var departures = Departures()
+    var unfreed = UnfreedChats()
     /// How far each hook has processed each chat.
     private(set) var hooks = HookPositions()
     /// The log index and the log time of the last command. The index never decreases.
@@ -122,6 +123,7 @@ public struct MessageMachine: ReplicatedMachine {
         // A snapshot has no Bloom filters, so any client id up to the newest may have been stored.
         recentIDs.assumeAll(
             through: chat.members.reduce(chat.newestFormerID) { max($0, $1.newestID) })
+        if chat.isDeleted { unfreed.add(chat) }
         for user in chat.formerMembers { departures.add(chat.chat, of: user, at: chat.changedAt) }
     }
 
@@ -269,13 +271,17 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func flush(stamp: UInt64) -> MessageOutcome {
         let flush = lastFlush.next(stamp: stamp)
         let expired = expire(byFlush: flush.number)
+        let freed = freeDeletedChats()
+        totals.chats -= freed.count
+        totals.entries &-= freed.entriesCount
         chats.erasures.flush(flush.number, expiringFrom: expired)
+        planFreeing()
         var changes = attachments.flush(flush.number)
         changes.removedParts = takeRemovedPartsIfDue()
         if rules.has(.recordedStamps) || !stamps.isEmpty { stamps.append(flush) }
         (changes.purge, changes.stamps) = (purge, stamps)
         flushBucketLedger(flush.number, into: &changes)
-        chats.flush(flush, at: applied, hooks: hooks, appendix, changes)
+        chats.flush(flush, at: applied, hooks: hooks, appendix, changes, freeing: freed.chats)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
         newestFlushedID = recentIDs.newestID
         return MessageOutcome(.marked)
@@ -368,6 +374,11 @@ public struct MessageMachine: ReplicatedMachine {
             return carryOut(post, knowing: findings, into: &effects)
         case .change(let change):
             guard isHere(change.chat) else { return .refused(.notHere) }
+            // The outbox may still retry a change of a freed chat, whose `seq` is forgotten.
+            guard !hasFreed(change.chat) else {
+                return MessageOutcome(
+                    .changed(seq: SequenceNumber(1), membersVersion: change.version))
+            }
             guard case .repair(let image) = change.action else {
                 return MessageOutcome(carryOut(change, into: &effects))
             }
@@ -392,12 +403,15 @@ public struct MessageMachine: ReplicatedMachine {
                 chats.withChat(span.chat) { state, _ in (span, state.head) }
             }
             hooks.move(reader, past: known, postponed: postponed)
+            planFreeing(among: spans)
         case .attachment(let command): return MessageOutcome(carryOut(command, under: rules))
         case .erase(let user):
             erase(user)
             announceErasure(of: user, into: &effects)
             rules.erased = chats.erasures.users
-        case .purge: chats.erasures.orderPurge()
+        case .purge:
+            planFreeing()
+            chats.erasures.orderPurge()
         case .expiry(let command): return MessageOutcome(carryOut(command))
         }
         return MessageOutcome(.marked)

@@ -123,7 +123,7 @@ struct MessageSnapshot: MachineSnapshot {
             return writer.writeList(chats.sortedSlots) { chats.chats[$1].encode(into: &$0) }
         }
         let packed = unwritten.reduce(packedPartitions[partition]) {
-            $0.updated(with: $1.partitions[partition], by: $1.flush.number)
+            $0.updated(with: $1, as: partition)
         }
         writer.writeVarint(count: packed.bytes.count)
         writer.writeRaw(packed.bytes)

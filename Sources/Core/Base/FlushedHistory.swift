@@ -202,6 +202,9 @@ public protocol HistoryPurge: Sendable {
     /// - Precondition: `flush < generation`.
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64
 
+    /// Whether the purge removes all chunks that are stored under this chat id.
+    func drops(_ chat: ChatID) -> Bool
+
     /// Returns `chunk` without the deleted texts.
     ///
     /// - Parameter flush: the chunks are already free of what was deleted up to this flush. It must
@@ -213,6 +216,7 @@ public protocol HistoryPurge: Sendable {
 
 extension HistoryPurge {
     public func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 { 0 }
+    public func drops(_ chat: ChatID) -> Bool { false }
 }
 
 /// What a flush changes on the disk besides adding its history file.

@@ -36,6 +36,8 @@ public struct CutCheck: Sendable {
     /// For each message group, its chats with the versions of their members that the group may have
     /// applied, according to the membership groups.
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
+    /// The chats that a message group may have freed. Used only for lookups.
+    private var deleted: Set<ChatID> = []
     /// For each membership group, which cross-partition commands it has sent and received.
     private var cuts: [(group: ReplicaGroupID, cut: CrossPartitionCut)] = []
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
@@ -171,6 +173,7 @@ public struct CutCheck: Sendable {
             let accounts = try group.machine(MembershipMachine.self, in: image)
             accounts.forEachChat { chat, versions in
                 expected[groups.messages.group(of: chat), default: []].append((chat, versions))
+                if accounts.hasRecordOfDeleted(chat) { deleted.insert(chat) }
             }
             compare(accounts.crossPartitionCut, of: group.id)
             attachments.add(accounts)
@@ -182,6 +185,7 @@ public struct CutCheck: Sendable {
         coldParts += messages.coldParts
         attachments.add(messages)
         for (chat, versions) in expected.removeValue(forKey: group.id) ?? [] {
+            if messages.hasFreed(chat), deleted.contains(chat) { continue }
             let applied = messages.membersVersion(of: chat)
             guard !versions.contains(applied) else { continue }
             mismatches.append(

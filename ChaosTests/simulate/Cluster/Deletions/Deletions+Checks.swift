@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClusterNode
 import FaultTesting
 import HTTPWire
 
@@ -13,6 +14,9 @@ extension Deletions {
     /// Makes some of the calls that would have shown or changed a deleted chat, and one call that
     /// lists chats. None may find the chat.
     mutating func probe(_ chat: Chat, callsCount: Int) throws(Violation) {
+        if world.phase == .faults, runningNode(where: { $0.hasFreed(chat.id) }) != nil {
+            cluster.count(.freedDuringFaults)
+        }
         for (request, party) in random.shuffled(calls(for: chat)).prefix(callsCount) {
             let response = try ask(request, by: party).response
             cluster.tally.count(Self.servedLate)
@@ -120,6 +124,31 @@ extension Deletions {
             throw Violation("DeletionIsTold", text)
         }
         for _ in 0..<cluster.hook.deletions.withheldCount { cluster.count(.entriesWithheld) }
+        try checkFreeing()
+    }
+
+    /// Checks that all replicas free the deleted chats once the hook has heard of them, without an
+    /// order to purge, and that no call finds them afterwards.
+    private mutating func checkFreeing() throws(Violation) {
+        var seconds: Int64 = 0
+        for chat in deleted {
+            cluster.tally.count("DeletedLeavesDisks")
+            while let node = runningNode(where: { $0.keepsDeleted(chat.id) }) {
+                guard seconds < 2 * Self.purgeSecondsMaximum else {
+                    let text = "after \(seconds) s, n\(node + 1) has not freed \(chat.id)"
+                    throw Violation("DeletedLeavesDisks", text)
+                }
+                pass(seconds: 2)
+                seconds += 2
+            }
+        }
+        for chat in deleted.suffix(3) { try probe(chat, callsCount: 8) }
+    }
+
+    private func runningNode(where condition: (NodeInstance) -> Bool) -> Int? {
+        cluster.nodes.indices.first { (node: Int) -> Bool in
+            cluster.nodes[node].status == .running && condition(cluster.nodes[node].process[0])
+        }
     }
 
     private func leavesCount(of chat: Chat) -> Int {

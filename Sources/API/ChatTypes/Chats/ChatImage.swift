@@ -64,7 +64,12 @@ public struct ChatDigest: Hashable, Sendable {
         (version, membersCount, hash) = (0, 0, 0)
     }
 
+    /// The digest for a deleted chat of which the message group has kept only the id. That group
+    /// answers a change of any version as applied.
+    public init(freed chat: ChatID) { self.init(chat: chat, version: .max, image: .deleted) }
+
     public var isDeleted: Bool { membersCount == 0 && hash == ChatImage.deleted.hash }
+    public var isFreed: Bool { version == .max && isDeleted }
 }
 
 extension ChatImage: ByteCodable {

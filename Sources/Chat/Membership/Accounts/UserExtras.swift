@@ -41,6 +41,10 @@ public struct UserExtras: Sendable {
     }
 
     mutating func forgetDepartures() { formerChats = [] }
+
+    mutating func forgetDeparture(from chat: ChatID) {
+        formerChats = formerChats.filter { $0 != chat }
+    }
 }
 
 extension UserExtras: ByteCodable {

@@ -89,6 +89,15 @@ struct UserState: Sendable {
 
     mutating func recordDeparture(from chat: ChatID) { extras[0].recordDeparture(from: chat) }
 
+    /// Drops the records of the user's departure from a chat that is freed.
+    mutating func forget(freed chat: ChatID) {
+        if formerChats.contains(chat) { extras[0].forgetDeparture(from: chat) }
+        let left: UserUpdate = .left(chat)
+        if let place: Int = extras[0].updates.all.firstIndex(where: { $0.update == left }) {
+            extras[0].updates.forget(through: place)
+        }
+    }
+
     mutating func addChat(_ chat: ChatID) {
         let index = chats.lowerBound(of: chat)
         chats.reserveOneMore()

@@ -21,6 +21,14 @@ struct UserUpdates: Sendable {
         all.append((index, update))
     }
 
+    /// Drops the update at this place in `all`, and all that are no newer. A device that has missed
+    /// it then loads its lists anew.
+    mutating func forget(through place: Int) {
+        let last: LogIndex = all[place].index
+        forgottenThrough = max(forgottenThrough, last)
+        all = all.filter { $0.index > last }
+    }
+
     /// The updates after `index`, in order; nil if some may be missing.
     func after(_ index: LogIndex) -> [UserUpdate]? {
         guard index >= forgottenThrough else { return nil }

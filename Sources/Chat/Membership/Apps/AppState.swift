@@ -105,6 +105,12 @@ struct AppState: Sendable {
         return external
     }
 
+    /// No hook needs the chat's former external id any more.
+    mutating func forget(freed chat: ChatID) {
+        externalChats.remove(chat)
+        formerChatIDs.remove(chat)
+    }
+
     /// The account was deleted. Its external id is free for a new one.
     mutating func forget(_ user: UserID) {
         externalUsers.set(Bytes(), for: user)

@@ -16,7 +16,7 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         return table
     }
 
-    /// Also true if all texts were removed, because a removal only empties the row.
+    /// Also true if all texts were removed, because `set` only empties the row.
     var hasRows: Bool { !rows.isEmpty }
 
     /// Empty if the id has no text.
@@ -37,11 +37,29 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
     /// - Precondition: no other id has the text, if texts are unique.
     mutating func set(_ text: Bytes, for id: ID) {
         if let place = place(of: id) {
+            unindexText(at: place)
             rows[place].text = text.detached()
             index(text, at: place)
         } else if !text.isEmpty {
             append(id, text)
         }
+    }
+
+    /// Removes the id's row, and moves the last row to its place.
+    mutating func remove(_ id: ID) {
+        guard let hole: Int = place(of: id) else { return }
+        let last: Int = rows.count - 1
+        let moved: (id: ID, text: Bytes) = rows[last]
+        unindexText(at: hole)
+        ids.remove(hole, for: id)
+        if hole != last {
+            unindexText(at: last)
+            ids.remove(last, for: moved.id)
+            rows[hole] = moved
+            ids.add(hole, for: moved.id)
+        }
+        rows.removeLast(1)
+        if hole != last { index(moved.text, at: hole) }
     }
 
     /// Takes over the texts of those users or chats that fall into these partitions.
@@ -62,8 +80,14 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         index(text, at: rows.count - 1)
     }
 
-    /// The index keeps its entry for a replaced text. That is harmless, because a lookup compares
-    /// the text with the row.
+    private mutating func unindexText(at place: Int) {
+        let text: Bytes = rows[place].text
+        guard !text.isEmpty, texts?.place(of: text, keyAt: { rows[$0].text }) == place else {
+            return
+        }
+        texts?.remove(place, for: text)
+    }
+
     private mutating func index(_ text: Bytes, at place: Int) {
         guard !text.isEmpty else { return }
         _ = texts?.insert(place, for: text) { [rows] in rows[$0].text }

@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
+internal import Settings
 
 // Deletes chats. An `index` is a chat's position in `chats`. The cross-partition command `unlist`
 // removes a chat from a member's chat list.
@@ -41,5 +42,44 @@ extension MembershipMachine {
         }
         chats[index].markAsDeleted()
         _ = decide(.delete(members: members), by: actor, in: index, into: &effects)
+    }
+
+    // MARK: Freeing
+
+    /// Whether this group has had the chat, and has kept only its id.
+    func hasFreed(_ chat: ChatID) -> Bool {
+        let place: Int? = restores.chats.place(of: chat.rawValue, among: chats.count)
+        return place.map { chats.isFreed(at: $0) } ?? false
+    }
+
+    /// Drops what this group has of chats that their message group has freed. It refuses if one of
+    /// them must wait for its outbox, so that the command is sent again.
+    mutating func freeChats(_ freed: [FreedChat]) -> MembershipReply {
+        var isComplete: Bool = true
+        for one in freed {
+            if let place: Int = index(of: one.chat) {
+                // A recovery has lost the deletion, and the reconciliation will repeat it.
+                guard chats[place].isDeleted else { continue }
+                guard chats[place].pending.isEmpty else {
+                    isComplete = false
+                    continue
+                }
+                freeChat(at: place)
+            }
+            for user in one.formerMembers {
+                if let account: Int = index(of: user) { users[account].forget(freed: one.chat) }
+            }
+        }
+        return isComplete ? .recorded : .refused(.notAllowed)
+    }
+
+    /// - Precondition: the chat is deleted, and has no change in the outbox.
+    mutating func freeChat(at index: Int) {
+        if isPlanted(.deletedChatKeepsRecord) { return }
+        let chat: ChatID = chats[index].chat
+        apps.forget(freed: chat)
+        chats.free(at: index)
+        // The log and the last snapshot still have the chat's external id.
+        erasuresCount += 1
     }
 }

@@ -14,7 +14,7 @@ struct DividedSnapshot: MachineSnapshot {
     /// Whether the group has ever counted an erasure, such as that of an account.
     private let hasErased: Bool
     private let users: ChunkedArray<UserState>
-    private let chats: ChunkedArray<ChatRecord>
+    private let chats: ChatRecords
     private let state: any MachineSnapshot
 
     init(_ machine: MembershipMachine, around state: any MachineSnapshot) {

@@ -55,7 +55,7 @@ extension MembershipCommand {
         case .keyPackages(.store(let user, _, _, _, _)): .inAccounts(user)
         case .seen, .answered, .timeline, .keyPackages(.claim), .partition(.receive),
             .partition(.remove), .partition(.resynchronise), .partition(.informed),
-            .partition(.countErasure), .partition(.makeRoom):
+            .partition(.countErasure), .partition(.makeRoom), .partition(.freeChats):
             nil
         }
     }

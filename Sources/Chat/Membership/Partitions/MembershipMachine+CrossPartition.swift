@@ -83,6 +83,12 @@ extension MembershipMachine {
             return .recorded
         case .makeRoom(let list, let deleted):
             return makeRoom(in: list, deleted: Set(deleted), into: &effects)
+        case .freeChats(let freed): return freeChats(freed)
+        // All changes of a freed chat were applied, but their `seq` is forgotten.
+        case .awaitChange(let change) where hasFreed(change.chat):
+            return .settled(
+                chat: change.chat, version: change.version, seq: SequenceNumber(1),
+                isNew: change.isNew)
         case .awaitChange(let change):
             guard let index = index(of: change.chat) else { return .refused(.notFound) }
             return chats[index].reply(version: change.version, isNew: change.isNew)

@@ -59,7 +59,14 @@ extension MembershipMachine {
     /// Gives the successor this chat if it is in its partitions, and otherwise what it must know
     /// about the chat. `marked` are the users who are bots or disabled.
     private func pass(chat index: Int, marked: Set<UserID>, to next: inout MembershipMachine) {
-        let chat = chats[index].chat
+        let chat = ChatID(restores.chats.id(at: index))
+        guard !chats.isFreed(at: index) else {
+            if next.partitions.contains(.inAccounts(chat)) {
+                next.restores.chats.keep(chat.rawValue)
+                next.enterFreedChat()
+            }
+            return
+        }
         guard next.partitions.contains(.inAccounts(chat)) else {
             let key = UniqueKey(.externalChat, apps.externalChats[chat])
             if !key.bytes.isEmpty, next.decides(key) {
@@ -118,7 +125,7 @@ extension MembershipMachine {
             restores.users.hasIDs(for: users.count) && restores.chats.hasIDs(for: chats.count),
             "number of ids")
         for index in 0..<users.count { try users[index].readCopies(from: &reader) }
-        for index in 0..<chats.count {
+        for index in chats.keptPlaces {
             for place in 0..<chats[index].members.count {
                 chats[index].setMarks(try reader.read(), at: place)
             }

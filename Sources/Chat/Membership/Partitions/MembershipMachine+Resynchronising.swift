@@ -81,6 +81,7 @@ extension MembershipMachine {
         switch table {
         case .users: return statements(ofUser: place)
         case .chats:
+            guard !chats.isFreed(at: place) else { return [] }
             let record = chats[place]
             var found = record.members.map {
                 CrossPartitionCommand.list(

@@ -16,6 +16,8 @@ extension MembershipMachine {
         /// The message group has the chat, but this membership group has lost it, and will never
         /// assign its id to a new chat.
         case orphan
+        /// This membership group has freed the chat, and the message group has lost its deletion.
+        case undeleted
     }
 
     /// Whether one of the two groups has lost log entries since their chats were last reconciled.
@@ -30,6 +32,7 @@ extension MembershipMachine {
     ///   message group has them. A version counts the chat's changes.
     public func compare(_ digest: ChatDigest) -> Finding {
         guard let index = index(of: digest.chat) else {
+            if hasFreed(digest.chat) { return digest.isDeleted ? .agrees : .undeleted }
             // A chat with an id from `nextChat` on is not lost: this replica may only be behind.
             let isLost = holds(digest.chat) && digest.chat < nextChat
             return isLost && digest.membersCount > 0 ? .orphan : .agrees
@@ -45,7 +48,9 @@ extension MembershipMachine {
 
     /// The chat at this index among all chats, the oldest first; nil after the last.
     public func chat(at place: Int) -> (id: ChatID, membersCount: Int)? {
-        place < chats.count ? (chats[place].chat, chats[place].members.count) : nil
+        guard place < chats.count else { return nil }
+        let membersCount: Int = chats.isFreed(at: place) ? 0 : chats[place].members.count
+        return (ChatID(restores.chats.id(at: place)), membersCount)
     }
 
     /// Puts the whole chat into the outbox, as a repair. The repair gets a version above all that
@@ -54,6 +59,11 @@ extension MembershipMachine {
         guard let index = index(of: digest.chat) else { return }
         if digest.isDeleted, !chats[index].isDeleted {
             endChat(at: index, by: UserID(0), into: &effects)
+        }
+        if digest.isFreed {
+            // The message group will not tell of this chat again. It takes any pending change.
+            if chats[index].pending.isEmpty { freeChat(at: index) }
+            return
         }
         // The versions that the message group can have if neither group has lost entries: from the
         // last change that it has confirmed (`delivered`) to the last one in the outbox.

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// A command that exists because a cluster can have several membership groups.
 public enum PartitionCommand: Hashable, Sendable {
@@ -24,6 +25,10 @@ public enum PartitionCommand: Hashable, Sendable {
     /// These accounts are deleted, so they must no longer count towards the limit of a list, such
     /// as a user's blocks or a chat's bans.
     case makeRoom(in: LimitedList, deleted: [UserID])
+    /// A message group has freed these deleted chats. Each membership group drops its records of
+    /// them, and what its accounts say of them. It refuses while one of the chats has changes in
+    /// the outbox.
+    case freeChats([FreedChat])
 
     /// Whether a node may send the command again when its outcome is unknown.
     var isRepeatable: Bool {
@@ -82,6 +87,7 @@ extension PartitionCommand: ByteCodable {
         case .awaitChange(let chat): writer.write(tag: 4, chat)
         case .countErasure: writer.write(tag: 5)
         case .makeRoom(let list, let users): writer.write(tag: 6, list, users)
+        case .freeChats(let chats): writer.write(tag: 231, chats)
         }
     }
 
@@ -96,6 +102,7 @@ extension PartitionCommand: ByteCodable {
         case 4: self = .awaitChange(try reader.read())
         case 5: self = .countErasure
         case 6: self = try reader.readCase(Self.makeRoom)
+        case 231: self = .freeChats(try reader.readList())
         case let tag: throw reader.unknown("command of partitions", tag: tag)
         }
     }

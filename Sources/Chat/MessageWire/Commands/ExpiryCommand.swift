@@ -26,6 +26,8 @@ public enum ExpiryCommand: Hashable, Sendable {
     /// have these chats' titles, have been told of it, so the group need not tell them again.
     /// `generation` identifies the purge: it is the number of the flush that began it.
     case forgetDeletedChats(generation: UInt64)
+    /// The membership groups have freed these chats too, so the group need not tell them again.
+    case confirmFreed([ChatID])
 }
 
 /// How far a purge destroys expired messages.
@@ -84,6 +86,7 @@ extension ExpiryCommand: ByteCodable {
         case .releaseFiles(let files): writer.write(tag: 4, files)
         case .forgetFiles(let claims): writer.write(tag: 5, claims)
         case .forgetDeletedChats(let generation): writer.write(tag: 180, generation)
+        case .confirmFreed(let chats): writer.write(tag: 231, chats)
         case .purgeExpired(let order): writer.write(tag: 239, order)
         }
     }
@@ -97,6 +100,7 @@ extension ExpiryCommand: ByteCodable {
         case 4: self = .releaseFiles(try reader.read())
         case 5: self = .forgetFiles(try reader.readList())
         case 180: self = .forgetDeletedChats(generation: try reader.read())
+        case 231: self = .confirmFreed(try reader.readList())
         case 239: self = .purgeExpired(try reader.read())
         case let tag: throw reader.unknown("command of expiry", tag: tag)
         }

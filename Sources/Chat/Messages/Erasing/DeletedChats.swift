@@ -3,10 +3,8 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// A deleted chat keeps its record, and its entries keep their `seq`. Hooks may still have to
-// process the entries, and former members may report its messages as abuse. Also, after a
-// recovery the chats of the message group are compared with those of the membership groups, and
-// that comparison must find that this chat is deleted.
+// Until a purge frees it, a deleted chat keeps its row, and its entries keep their `seq`. Hooks may
+// still have to process the entries, and former members may report its messages as abuse.
 
 extension ChatState {
     /// Ends all memberships, and drops the title, the settings and the pins. Call it before adding
@@ -83,6 +81,7 @@ extension MessageMachine {
     /// - Parameter avatar: the chat's picture before the deletion.
     mutating func recordDeletion(of chat: ChatID, avatar: String?) {
         chats.erasures.recordDeletion(of: chat, at: applied.time)
+        if let state = chats.asOpened(chat) { unfreed.add(state) }
         var claims = uses.removeAll(in: chat)
         if let picture = avatar.flatMap(AttachmentID.init(text:)) {
             claims.append(AttachmentClaim(picture, for: .groupPicture(chat)))

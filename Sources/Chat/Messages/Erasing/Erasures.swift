@@ -42,6 +42,9 @@ struct Erasures: Sendable {
     /// Whether a full purge has begun since a chat was deleted, and the leader still has to tell
     /// the membership groups, whose logs may have the titles of these chats.
     private(set) var hasPurgedChats = false
+    /// Its set of chats changes only at a flush that begins a purge, so a purge's generation
+    /// decides which chunks it drops.
+    var freed = FreedChats()
 
     init() {}
 
@@ -58,11 +61,16 @@ struct Erasures: Sendable {
     /// Whether a purge of deleted or expired messages waits for the next flush.
     var wantsFlush: Bool { isPurgeOrdered || schedule.isOrdered }
 
+    /// Whether the pending purge must rewrite all history files.
+    var awaitsFullPurge: Bool { pendingSince != nil && !isOnlyLogPending }
+
+    var beginsFullPurge: Bool { isPurgeOrdered && !isOnlyLogPending }
+
     var purge: (any HistoryPurge)? {
         guard generation > 0 else { return nil }
         return MessagePurge(
             extents: extents, users: users, deleted: flushed, edited: replaced.flushed,
-            expiry: Expiry(horizons: schedule.horizons))
+            expiry: Expiry(horizons: schedule.horizons), freed: freed.all)
     }
 
     /// The records of all deleted messages, in the order of deletion. They only grow at the end.
@@ -121,7 +129,7 @@ struct Erasures: Sendable {
     }
 
     /// Records that a text was deleted or replaced. Any history file may contain that text.
-    private mutating func recordText(at time: WallTime) {
+    mutating func recordText(at time: WallTime) {
         (pendingSince, isOnlyLogPending) = (pendingSince ?? time, false)
     }
 
@@ -174,7 +182,7 @@ struct Erasures: Sendable {
         open = []
         replaced.flush(number)
         guard isPurgeOrdered || expired != nil else { return }
-        let lowestFlush = isPurgeOrdered && !isOnlyLogPending ? 0 : expired ?? number
+        let lowestFlush = beginsFullPurge ? 0 : expired ?? number
         extents.add(generation: number, from: lowestFlush)
         removalPause = nil
         guard lowestFlush == 0 || isOnlyLogPending else { return }
@@ -189,6 +197,7 @@ extension Erasures {
     /// history file leaves out all other chats, so it never needs their records.
     func keeping(_ partitions: PartitionRange) -> Erasures {
         var kept = self
+        kept.freed = freed.keeping(partitions)
         do throws(DecodeFailure) {
             kept.flushed = SortedMap()
             for (flush, records) in flushed {
@@ -232,7 +241,8 @@ extension Erasures: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.writeList(Array(users)) { $0.write($1.key, $1.value) }
         writer.writeList(Array(flushed)) { $0.write($1.key, $1.value) }
-        writer.writeCounted(Bytes(open))
+        let added: FreedChats? = freed.isEmpty ? nil : freed
+        writer.write(added: .freedChats, added, before: Bytes(open))
         if !schedule.isEmpty || expiredFiles != nil {
             writer.write(tag: ByteWriter.additionTag, schedule, expiredFiles)
         }
@@ -259,7 +269,8 @@ extension Erasures: ByteCodable {
             let (flush, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
             flushed[flush] = bytes.detached()
         }
-        open = try reader.readCounted().array
+        let (added, records): (FreedChats?, Bytes) = try reader.read(added: .freedChats)
+        (freed, open) = (added ?? FreedChats(), records.array)
         if try reader.skipAdditionTag() { (schedule, expiredFiles) = try reader.readFields() }
         let (since, flags, newest): (WallTime?, UInt8, UInt64) = try reader.readFields()
         (pendingSince, isOnlyLogPending) = (since, flags & Self.onlyLogBit != 0)

@@ -18,6 +18,8 @@ struct MessagePurge: HistoryPurge {
     /// By flush, the edited messages, as `ReplacedTexts` encodes them.
     let edited: SortedMap<UInt64, Bytes>
     let expiry: Expiry
+    /// The deleted chats of which nothing stays in the history files.
+    let freed: ChatSet
     /// The messages of `deleted` and `edited`, which the worker unpacks at its first step. Used
     /// only for lookups, so its order does not matter.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
@@ -29,6 +31,8 @@ struct MessagePurge: HistoryPurge {
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {
         extents.lowestFlush(ofPurgesAfter: flush)
     }
+
+    func drops(_ chat: ChatID) -> Bool { freed.contains(chat.storedChat) }
 
     /// Returns the chunk without the purged content. A chat's index is stored under a chat id of
     /// its own, and `storedChat` leads from that id to the real chat. The index has copies of

@@ -67,6 +67,7 @@ extension MessageMachine {
             }
             // An operator's order also goes to the groups with the attachments of deleted chats.
             chats.erasures.passOn(order)
+            planFreeing()
             chats.erasures.orderPurge()
         case .purgeExpired(let order): _ = chats.erasures.schedule.take(order, at: applied.time)
         case .acceptTime: chats.erasures.schedule.acceptTime()
@@ -85,6 +86,7 @@ extension MessageMachine {
             }
         case .forgetFiles(let claims): chats.erasures.forgetFiles(claims)
         case .forgetDeletedChats(let generation): chats.erasures.forgetPurgedChats(of: generation)
+        case .confirmFreed(let freed): chats.erasures.freed.confirm(freed)
         }
         return .marked
     }

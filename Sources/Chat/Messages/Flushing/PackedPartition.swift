@@ -111,6 +111,27 @@ struct PackedPartition: Sendable {
         return packed
     }
 
+    /// A copy without these deleted chats, which must be ascending.
+    func removing(_ chats: [ChatID]) -> PackedPartition {
+        guard !chats.isEmpty else { return self }
+        var packed = PackedPartition()
+        packed.unpacked = unpacked
+        var kept: [Range<Int>] = []
+        var rest: ArraySlice<ChatID> = chats[...]
+        for row in starts.indices {
+            let id: ChatID = chat(at: row)
+            rest = rest.drop { $0 < id }
+            if rest.first != id { kept.append(start(of: row)..<start(of: row + 1)) }
+        }
+        var writer = ByteWriter(reserving: kept.reduce(0) { $0 + $1.count })
+        for range in kept {
+            packed.starts.append(UInt32(writer.count))
+            writer.writeRaw(bytes.slice(range))
+        }
+        packed.bytes = writer.take().detached()
+        return packed
+    }
+
     private func start(of row: Int) -> Int { row < starts.count ? Int(starts[row]) : bytes.count }
 
     private func chat(at row: Int) -> ChatID {

@@ -14,11 +14,22 @@ struct HeldTable: Sendable {
     /// What the flush changes on the disk besides adding its history file.
     var changes: FlushChanges
     let partitions: [MessagePartition]
+    /// The deleted chats that the flush frees. This table, earlier ones and the packed partitions
+    /// may still have them.
+    let freed: ChatSet
+}
+
+extension PackedPartition {
+    /// This partition, which has the given number, after the table's flush.
+    func updated(with table: HeldTable, as number: Int) -> PackedPartition {
+        updated(with: table.partitions[number], by: table.flush.number)
+            .removing(table.freed[number])
+    }
 }
 
 extension [PackedPartition] {
     func updated(with table: HeldTable) -> [PackedPartition] {
-        zip(self, table.partitions).map { $0.updated(with: $1, by: table.flush.number) }
+        indices.map { self[$0].updated(with: table, as: $0) }
     }
 }
 

@@ -33,6 +33,18 @@ struct HookPositions: Sendable {
 
     var isEmpty: Bool { readers.isEmpty }
 
+    var names: [Bytes] { readers.map(\.name) }
+
+    func isAnyBehind(in chat: ChatID) -> Bool {
+        let partition = Self.partition(of: chat)
+        return readers.contains { $0.behind[partition][chat] != nil }
+    }
+
+    /// The last entry that the reader has processed; nil unless it is behind in the chat.
+    func position(of name: Bytes, in chat: ChatID) -> SequenceNumber? {
+        readers.first { $0.name == name }?.behind[Self.partition(of: chat)][chat]
+    }
+
     /// Records that the chat has a new entry, so that all readers are behind in it.
     mutating func recordEntry(_ seq: SequenceNumber, of chat: ChatID) {
         let partition = Self.partition(of: chat)

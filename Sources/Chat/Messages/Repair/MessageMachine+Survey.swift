@@ -12,7 +12,7 @@ extension MessageMachine {
         case .missing(let wanted):
             // Each existing chat has had at least one change of its members.
             let missing = wanted.prefix(ChatSurvey.chatsMaximum).filter {
-                isHere($0) && membersVersion(of: $0) == 0
+                isHere($0) && membersVersion(of: $0) == 0 && !hasFreed($0)
             }
             return SurveyedChats(timeline: timeline, chats: missing.map(ChatDigest.init(missing:)))
         }
@@ -24,11 +24,12 @@ extension MessageMachine {
         let first = last.map(ChatTable.partition(of:)) ?? 0
         for partition in first..<Int(Limits.partitionsCount) {
             let floor = partition == first ? last : nil
-            for chat in chats.ids(in: partition) where floor.map({ $0 < chat }) ?? true {
-                let digest = chats.withChat(chat) { state, _ in
+            let ids: [ChatID] = chats.ids(in: partition) + chats.erasures.freed.all[partition]
+            for chat in ids.sorted() where floor.map({ $0 < chat }) ?? true {
+                let kept: ChatDigest? = chats.withChat(chat) { state, _ in
                     ChatDigest(chat: chat, version: state.membersVersion, image: state.image)
                 }
-                guard let digest else { continue }
+                let digest: ChatDigest = kept ?? ChatDigest(freed: chat)
                 found.append(digest)
                 membersCount += Int(digest.membersCount)
                 guard found.count < ChatSurvey.chatsMaximum,

@@ -41,7 +41,9 @@ struct RunMerger: Sendable {
             }
             let stored = inputs[input].chunks[inputs[input].next]
             inputs[input].next += 1
-            guard partitions?.contains(stored.partition) != false else {
+            guard partitions?.contains(stored.partition) != false,
+                purge?.texts.drops(stored.chat) != true
+            else {
                 skippedBytes += stored.bytes.count
                 continue
             }

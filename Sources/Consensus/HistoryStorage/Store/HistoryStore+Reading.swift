@@ -74,6 +74,12 @@ extension HistoryStore {
         switch event {
         case .worked(.bytes(let bytes)): finish(job, reading, with: bytes)
         case .worked(.unreadable(let place, let damage)):
+            // A reading can be older than the purge that has dropped its chat, or come from a
+            // replica that is behind. The file is not damaged then.
+            if place.part == nil, groups[reading.group]?.purge?.drops(place.chat) == true {
+                reading.missing = nil
+                return finish(job, reading, with: nil)
+            }
             // Merges and repairs remove history files without waiting for readers.
             let hasOtherRuns = readableRuns(for: reading) != reading.runs
             if hasOtherRuns, now < reading.deadline {

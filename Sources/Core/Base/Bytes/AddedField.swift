@@ -24,6 +24,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case formerChats = 6
     /// In an account: the blocked users who had nothing to do with it.
     case blockedStrangers = 7
+    /// In a message group's erasures: the deleted chats of which it has kept only the ids.
+    case freedChats = 30
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ClusterRequests
 import MembershipWire
 import MessageWire
@@ -30,6 +31,15 @@ struct ErasureNotice: Sendable {
         group = machine.group
         completion = .forgetDeletedChats(generation: generation)
         requests = [.record(.partition(.countErasure))]
+    }
+
+    /// A notice to the membership groups that they can free deleted chats; nil if none is due.
+    init?(ofFreedChatsIn machine: borrowing MessageMachine) {
+        let freed: [FreedChat] = machine.untoldFreedChats
+        guard !freed.isEmpty else { return nil }
+        group = machine.group
+        completion = .confirmFreed(freed.map(\.chat))
+        requests = [.record(.partition(.freeChats(freed)))]
     }
 
     /// A notice to the groups that store the attachments of destroyed messages; nil if there are

@@ -72,7 +72,10 @@ public struct SweepRound: Sendable {
         }
         notices = led.flatMap { group in
             replicas.withMachine(of: group) {
-                [ErasureNotice(ofFilesIn: $0, partitions), ErasureNotice(ofChatsIn: $0)]
+                [
+                    ErasureNotice(ofFilesIn: $0, partitions), ErasureNotice(ofFreedChatsIn: $0),
+                    ErasureNotice(ofChatsIn: $0),
+                ]
             } ?? []
         }.compactMap(\.self)
         return purges + continueNotices(replicas, partitions)

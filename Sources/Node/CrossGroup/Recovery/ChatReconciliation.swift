@@ -111,6 +111,7 @@ package struct ChatReconciliation: Sendable {
             case .agrees: break
             case .differs: different.append(digest)
             case .orphan: repairs.append(Self.emptying(digest))
+            case .undeleted: repairs.append(Self.repairing(digest, to: .deleted))
             }
         }
         guard !different.isEmpty else { return }
@@ -122,10 +123,15 @@ package struct ChatReconciliation: Sendable {
     /// other change will ever follow.
     private static func emptying(_ orphan: ChatDigest) -> ClusterRequest {
         let empty = ChatImage(kind: .group, history: .joined, title: "", members: [])
+        return repairing(orphan, to: empty)
+    }
+
+    /// A repair of a chat that has no outbox.
+    private static func repairing(_ digest: ChatDigest, to image: ChatImage) -> ClusterRequest {
         let change = MembershipChange(
-            chat: orphan.chat, version: orphan.version &+ 1, actor: UserID(0),
-            action: .repair(empty))
-        return .command(.change(change), chat: orphan.chat)
+            chat: digest.chat, version: digest.version &+ 1, actor: UserID(0),
+            action: .repair(image))
+        return .command(.change(change), chat: digest.chat)
     }
 
     private mutating func page(

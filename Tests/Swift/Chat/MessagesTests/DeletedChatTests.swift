@@ -156,6 +156,68 @@ struct DeletedChatTests {
         #expect(group.machine.purgeOfDeletedChats == nil)
     }
 
+    private mutating func beginEighthFormat() {
+        group.rules.version = MachineRules.newestVersion(in: .eighth)
+        group.machine.follow(group.rules)
+    }
+
+    @Test("is freed by a purge of format 8, and stays deleted", arguments: [false, true])
+    mutating func freed(wasPurgedBefore: Bool) throws {
+        try delete()
+        if wasPurgedBefore { try group.purge() }
+        #expect(!group.machine.hasFreed(Self.chat))
+        beginEighthFormat()
+        try group.purge()
+        group.machine.checkInvariants()
+        #expect(group.chunks.isEmpty && group.machine.chatsCount == 0)
+        #expect(group.machine.rowBytes == 0)
+        #expect(try report(by: 3) == nil)
+        let creation = MembershipChange.Action.create(
+            kind: .group, history: .all, title: "", members: [])
+        #expect(
+            try group.change(1, creation) == .changed(seq: SequenceNumber(1), membersVersion: 1))
+        #expect(group.machine.chatsCount == 0)
+        let listed = try group.machine.deletedMessages(from: 0, limit: 10).found
+        #expect(listed.map(\.chat) == [Self.chat])
+        guard case .surveyed(let survey) = try group.ask(.survey(.all(after: nil))) else {
+            Issue.record("no survey")
+            return
+        }
+        #expect(survey.chats == [ChatDigest(freed: Self.chat)])
+        let told = FreedChat(Self.chat, formerMembers: Self.members)
+        #expect(group.machine.untoldFreedChats == [told])
+        _ = try group.apply(.expiry(.confirmFreed([Self.chat])))
+        #expect(group.machine.untoldFreedChats.isEmpty)
+    }
+
+    @Test("is gone from the flush on that frees it, also while that flush is not written")
+    mutating func freedAtFlush() throws {
+        beginEighthFormat()
+        try delete()
+        _ = try group.apply(.purge)
+        group.flush()
+        group.machine.checkInvariants()
+        #expect(try entries().isEmpty)
+        #expect(try group.restored().machine.digest == group.machine.digest)
+    }
+
+    @Test("is not freed while a hook is behind, unless that hook is removed")
+    mutating func heldByHook() throws {
+        beginEighthFormat()
+        let hook = Bytes("app/entries")
+        _ = try group.apply(.moveHook(reader: hook, past: []))
+        try delete()
+        try group.purge()
+        #expect(try entries().count == 8)
+        #expect(group.machine.unpurgedSince == nil)
+        #expect(group.machine.moveOfRemovedHook(besides: [hook], round: 0) == nil)
+        let move = try #require(group.machine.moveOfRemovedHook(besides: [], round: 7))
+        _ = try group.apply(move)
+        #expect(group.machine.unpurgedSince != nil)
+        try group.purge()
+        #expect(group.machine.hasFreed(Self.chat))
+    }
+
     @Test("takes no further change, also no repair")
     mutating func stays() throws {
         try delete()

@@ -45,6 +45,7 @@ extension TestGroup {
         try restart(isFlushed: true)
         wait(seconds: 0)
         guard var purge = machine.flushedContents.purge else { return }
+        chunks = chunks.filter { !purge.drops($0.chat) }
         chunks = try chunks.map { try purge.purged($0, cleanThrough: 0) }
     }
 

@@ -91,6 +91,38 @@ struct DeletedChatTests {
         #expect(try next != chat && create(creation) == next)
     }
 
+    @Test("leaves only its id once its message group has freed it", arguments: [0, 2])
+    mutating func freed(splitsCount: Int) throws {
+        var ids: [ChatID] = []
+        for number in 0..<70 {
+            let external = Bytes("order-\(number)")
+            ids.append(try create(.app(.createGroup(group, external: external, time: nil))))
+        }
+        let kept: ChatID = ids.remove(at: 5)
+        try split(splitsCount)
+        for chat in ids { #expect(try delete(chat) == true) }
+        try cluster.settle()
+        let freed: [FreedChat] = ids.map { FreedChat($0, formerMembers: users) }
+        #expect(try cluster.decide(.partition(.freeChats(freed))) == .recorded)
+        try split(1)
+        for place in cluster.groups.indices {
+            try cluster.restart(place)
+            cluster.machines[place].checkInvariants()
+            let bytes = cluster.machines[place].snapshot.encode().array
+            #expect(bytes.firstRange(of: Array("order-1".utf8)) == nil)
+        }
+        let same = MembershipCommand.app(.createGroup(group, external: "order-5", time: nil))
+        #expect(try create(same) == kept)
+        #expect(try cluster.decide(command(.delete, in: ids[0])) == .refused(.notFound))
+        let next: ChatID = try create(.createGroup(group))
+        #expect(!ids.contains(next))
+        // A message group that has lost the deletion must get it again.
+        let machine = try #require(cluster.machines.first { $0.holds(ids[0]) })
+        let image = ChatImage(kind: .group, history: .all, title: "", members: [])
+        #expect(machine.compare(ChatDigest(chat: ids[0], version: 1, image: image)) == .undeleted)
+        #expect(machine.compare(ChatDigest(freed: ids[0])) == .agrees)
+    }
+
     @Test("frees the pair, and keeps its blocks", arguments: [0, 3])
     mutating func pair(splitsCount: Int) throws {
         let opening = MembershipCommand.createDirect(actor: users[1], other: users[2])

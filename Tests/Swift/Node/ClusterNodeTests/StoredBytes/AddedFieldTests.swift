@@ -96,6 +96,7 @@ struct AddedFieldTests {
         case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
         case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)
+        case .freedChats: (FreedChatSnapshot(), .eighth)
         }
     }
 

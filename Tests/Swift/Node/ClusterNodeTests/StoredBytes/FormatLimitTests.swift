@@ -15,7 +15,7 @@ struct FormatLimitTests {
         var recording = FormatRecording()
         try recording.add(cases: "list", lists)
         recording.tags = 6...255
-        try recording.add(cases: "command", [command])
+        try recording.add(cases: "command", except: [231], [command])
         recording.tags = 6...6
         try recording.add(cases: "answer", [PartitionAnswer.fullList(lists[1], users: [ben])])
         recording.tags = 7...8
