@@ -62,8 +62,11 @@ struct UnfreedChats: Sendable {
         let formerMembers: [UserID]
     }
 
-    var partitions = [SortedMap<ChatID, Remains>](
+    /// All groups without deleted chats share this array.
+    private static let emptyPartitions = [SortedMap<ChatID, Remains>](
         repeating: SortedMap(), count: Int(Limits.partitionsCount))
+
+    var partitions: [SortedMap<ChatID, Remains>] = UnfreedChats.emptyPartitions
 
     func contains(_ chat: ChatID) -> Bool { partitions[ChatTable.partition(of: chat)][chat] != nil }
 
