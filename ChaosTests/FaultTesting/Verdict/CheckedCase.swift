@@ -108,6 +108,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case callsAfterDeletion, chatsReopened, entriesWithheld
     /// Texts and files of deleted chats that had to be on no disk.
     case purgedWithChats
+    /// Deleted chats that were found freed while the faults lasted.
+    case freedDuringFaults
 
     /// Requests to the bucket, and their faults.
     case bucketRequests, bucketRefusals, bucketHangs, unansweredChanges, wrongReads, droppedWrites

@@ -129,6 +129,11 @@ public struct HookDispatcher: Sendable {
             .compactMap { ($0 as? EntryReader)?.backlog?.name }
     }
 
+    /// The names under which a message group stores the positions of all hooks and push services.
+    public func allReaders(of group: ReplicaGroupID) -> [Bytes] {
+        destinations.flatMap { Self.readers(of: group, for: $0) }.compactMap { $0.backlog?.name }
+    }
+
     /// Whether the node should compare its hooks with those of the other nodes, and call
     /// `recordComparison`. Another node may want a kind of entry that this node leaves out.
     public func needsComparison(at now: Instant) -> Bool { leavesKindsOut && nextComparison <= now }

@@ -110,6 +110,7 @@ extension NodeInstance {
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)
         }
         carryOut(wanted, at: moment)
+        moveRemovedHooks(at: moment)
         // `chatReconciler` repairs the data on which two groups disagree after one has lost
         // entries.
         for (group, next) in chatReconciler.start(replicas, tables.forReconciler) {

@@ -4,6 +4,7 @@ import Gateway
 import Hooks
 import MembershipWire
 import MessageWire
+import Messages
 import NodeReplicas
 import Placement
 import Replication
@@ -22,6 +23,20 @@ extension NodeInstance {
             hooks.recordComparison(isEqual: isEqual, at: moment.monotonic)
         }
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
+    }
+
+    /// Moves the hooks that no node has any more past deleted chats, so that a purge can free
+    /// those. Call it about once a second.
+    mutating func moveRemovedHooks(at moment: Moment) {
+        let round: Int = Int(truncatingIfNeeded: moment.wall.milliseconds)
+        for group in replicas.servedGroups where GroupNumbers.storesMessages(group) {
+            let readers: [Bytes] = hooks.allReaders(of: group)
+            let found: MessageCommand?? = replicas.withMachine(of: group) {
+                $0.moveOfRemovedHook(besides: readers, round: round)
+            }
+            guard let move: MessageCommand = found ?? nil, haveAllNodesSameHooks() else { continue }
+            submit(.groupCommand(move, group), for: .unawaited, at: moment)
+        }
     }
 
     /// Whether no registered node reports other hooks than this node has.

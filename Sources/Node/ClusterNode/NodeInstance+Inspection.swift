@@ -129,4 +129,21 @@ extension NodeInstance {
     public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {
         replicas.withMachine(of: group) { $0.standing(of: part) }
     }
+
+    /// Whether a replica of the deleted chat's message group has freed it here.
+    public func hasFreed(_ chat: ChatID) -> Bool {
+        replicas.groups.contains { (group: ReplicaGroupID) -> Bool in
+            let isFreed: Bool? = replicas.withMachine(of: group) { $0.hasFreed(chat) }
+            return isFreed == true
+        }
+    }
+
+    /// Whether a replica here still has the deleted chat's row or record.
+    public func keepsDeleted(_ chat: ChatID) -> Bool {
+        replicas.groups.contains { (group: ReplicaGroupID) -> Bool in
+            let version: UInt64? = replicas.withMachine(of: group) { $0.membersVersion(of: chat) }
+            let isKept: Bool? = replicas.withMembership(of: group) { $0.hasRecordOfDeleted(chat) }
+            return (version ?? 0) > 0 || isKept == true
+        }
+    }
 }

@@ -142,13 +142,13 @@ struct ChatTable: Sendable {
     mutating func flush(
         _ flush: HistoryFlush, at applied: AppliedPosition, hooks: HookPositions,
         _ appendix: Appendix,
-        _ changes: FlushChanges
+        _ changes: FlushChanges, freeing freed: ChatSet
     ) {
         lastFlush = flush
         held.append(
             HeldTable(
                 flush: flush, applied: applied, hooks: hooks, appendix: appendix, changes: changes,
-                partitions: open))
+                partitions: open, freed: freed))
         open = Self.emptyPartitions
         openChatsBytes = 0
     }
@@ -185,7 +185,7 @@ struct ChatTable: Sendable {
     func ids(in partition: Int) -> [ChatID] {
         let unpacked = held.map { $0.partitions[partition] } + [open[partition]]
         return Set(packedPartitions[partition].ids + unpacked.flatMap { $0.chats.map(\.chat) })
-            .sorted()
+            .filter { !isBeingFreed($0) }.sorted()
     }
 
     /// All chats, by partition.
@@ -196,7 +196,14 @@ struct ChatTable: Sendable {
         }.flatMap(ids(in:))
     }
 
+    /// Whether the flush of a held table has freed the chat. It must not be found from that flush
+    /// on, because a replica that has loaded a snapshot does not have it.
+    private func isBeingFreed(_ chat: ChatID) -> Bool {
+        held.indices.contains { held[$0].freed.contains(chat) }
+    }
+
     private func flushedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
+        guard !isBeingFreed(chat) else { return nil }
         for table in held.reversed() {
             guard let slot = table.partitions[partition].slot(of: chat) else { continue }
             return table.partitions[partition].chats[slot].flushed(by: table.flush.number)
@@ -210,6 +217,7 @@ struct ChatTable: Sendable {
     func withChat<Result>(
         _ chat: ChatID, _ body: (borrowing ChatState, _ isOpen: Bool) -> Result?
     ) -> Result? {
+        guard !isBeingFreed(chat) else { return nil }
         let partition = Self.partition(of: chat)
         if let result = withUnpacked(chat, in: partition, body) { return result }
         return packedPartitions[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }

@@ -183,6 +183,9 @@ extension Feature {
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.
     @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
+    /// A full purge frees deleted chats: only their ids remain. Before, each kept a record in its
+    /// membership group, a row in its message group, and its entries without their content.
+    @inlinable public static var freedChats: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }
