@@ -193,6 +193,9 @@ extension Feature {
     /// A server key can freeze a group chat, so that its members add no entries. Before, a group
     /// chat had no such setting.
     @inlinable public static var frozenChats: Self { Self(since: .eighth) }
+    /// A full purge frees deleted chats: only their ids remain. Before, each kept a record in its
+    /// membership group, a row in its message group, and its entries without their content.
+    @inlinable public static var freedChats: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }

@@ -106,6 +106,7 @@ struct AddedFieldTests {
         case .blockedStrangers: (blockedStranger, .eighth)
         case .suspendedKey: (suspendedKey, .eighth)
         case .frozenChat: (GroupSettings(isFrozen: true), .eighth)
+        case .freedChats: (FreedChatSnapshot(), .eighth)
         }
     }
 
