@@ -1,4 +1,5 @@
 import Base
+import MembershipWire
 public import ClusterRequests
 public import PushWire
 public import Settings
