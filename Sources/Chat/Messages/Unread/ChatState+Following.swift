@@ -23,13 +23,11 @@ extension ChatState {
 
     /// Records the chat's newest message, a reply, for its author and for all members to whom it is
     /// relevant. Call it after its mentions are recorded.
-    ///
-    /// - Returns: the indexes of these members.
     mutating func recordReply(
         _ reply: RecentMessage, in thread: OpenThread, under rules: MessageRules
-    ) -> [Int] {
+    ) {
         let (writers, time) = (thread.replies.writers, entries.end.time)
-        var (concerned, writer) = ([Int](), 0)
+        var writer = 0
         for member in members.indices {
             let user = members[member].user
             while writer < writers.count, writers[writer] < user { writer += 1 }
@@ -48,10 +46,8 @@ extension ChatState {
                     MemberThread.FirstMention(author: author, followsAfter: beforeHead)
             }
             members[member].threads[index].record(reply, at: time, isOwn: isOwn)
-            concerned.append(member)
         }
         limitThreads()
-        return concerned
     }
 
     /// Records that a reply mentions a member. The newest entry is that reply, or an edit of it.
@@ -113,36 +109,44 @@ extension ChatState {
         }
         limitThreads()
         if let moved { return announce(moved, of: member, under: rules, into: &effects) }
-        announce(first, to: [member], isAfterReading: false, under: rules, into: &effects)
+        announce(first, to: member, isAfterReading: false, under: rules, into: &effects)
     }
 
-    /// Tells members what they have unread now.
+    /// Tells a member what is unread now.
     ///
     /// - Parameter first: the first message of the thread that has changed; nil for all threads.
     func announce(
-        _ first: SequenceNumber?, to told: [Int], isAfterReading: Bool, under rules: MessageRules,
+        _ first: SequenceNumber?, to member: Int, isAfterReading: Bool, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
-        guard !told.isEmpty else { return }
-        let states = told.map { member in
-            let concerns = concerns(of: member, under: rules)
-            return ThreadUpdate.Member(
-                user: members[member].user, read: members[member].read,
-                left: concerns.unread.counts,
-                state: concerns.state(of: first ?? .zero, followsByDefault: kind == .direct))
-        }
+        let counts = unread(of: member, in: first ?? .zero, under: rules)
         effects.append(
             .threadChanged(
                 ThreadUpdate(
-                    chat: chat, thread: first, isAfterReading: isAfterReading, members: states)))
+                    chat: chat, thread: first, isAfterReading: isAfterReading, members: [counts])))
     }
 
-    /// The members who have a position in the thread that begins at `first`, and have not read that
-    /// thread as far as `seq`.
-    func members(in first: SequenceNumber, before seq: SequenceNumber) -> [Int] {
-        members.indices.filter {
-            members[$0].thread(first) != nil && members[$0].read(in: first) < seq
+    /// What is unread now for the members on one node whom the change affects; nil if there are
+    /// none. `isHere` says whether a user is connected to that node.
+    func update(
+        after change: ChangedReplies, under rules: MessageRules, where isHere: (UserID) -> Bool
+    ) -> ThreadUpdate? {
+        var told: [ThreadUpdate.Member] = []
+        for member in readers.indices where isHere(readers[member]) {
+            guard members[member].isAffected(by: change) else { continue }
+            told.append(unread(of: member, in: change.thread, under: rules))
         }
+        guard !told.isEmpty else { return nil }
+        return ThreadUpdate(chat: chat, thread: change.thread, isAfterReading: false, members: told)
+    }
+
+    private func unread(
+        of member: Int, in first: SequenceNumber, under rules: MessageRules
+    ) -> ThreadUpdate.Member {
+        let concerns = concerns(of: member, under: rules)
+        return ThreadUpdate.Member(
+            user: members[member].user, read: members[member].read, left: concerns.unread.counts,
+            state: concerns.state(of: first, followsByDefault: kind == .direct))
     }
 
     /// If the chat has too many thread positions, drops those with the lowest `worth`: first the
@@ -166,4 +170,14 @@ extension ChatState {
     }
 
     private var beforeHead: SequenceNumber { SequenceNumber(head.rawValue - 1) }
+}
+
+extension MemberState {
+    /// Whether the member has written an added reply, one is relevant to the member, or the member
+    /// has not read the thread as far as an amended reply.
+    fileprivate func isAffected(by change: ChangedReplies) -> Bool {
+        guard let index = thread(change.thread) else { return false }
+        if let added = change.firstAdded, threads[index].last >= added { return true }
+        return change.hasReply(by: user) || threads[index].position.read < change.lastAmended
+    }
 }
