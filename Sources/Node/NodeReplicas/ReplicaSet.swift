@@ -257,6 +257,15 @@ public struct ReplicaSet: Sendable {
         messages[index].keep(answer, of: reading)
     }
 
+    /// The command to propose, from what a worker thread has read for a lookup. The state machine
+    /// may cache the rest.
+    public mutating func takeCommand(
+        from result: Bytes, of reading: any HistoryReading, in group: ReplicaGroupID
+    ) -> Bytes {
+        guard case .messages(let index)? = slots[group] else { return result }
+        return messages[index].takeFromMachine { $0.takeCommand(from: result, of: reading) }
+    }
+
     public mutating func takeMembershipEffects(
         of group: ReplicaGroupID
     ) -> [AppliedEffect<MembershipEffect>] {

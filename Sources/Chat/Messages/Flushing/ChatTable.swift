@@ -32,6 +32,8 @@ struct ChatTable: Sendable {
     var erasures = Erasures()
     /// A cache of users' chat lists.
     var lists = KeptLists()
+    /// A cache of the client ids in history files.
+    var flushedIDs = FlushedIDCache()
     /// The time by which queries judge expiry. It is not replicated state, and neither is
     /// `retentionSeconds`.
     var queryTime = WallTime.zero
@@ -276,6 +278,7 @@ struct ChatTable: Sendable {
     var flushedPart: ChatTable {
         var table = self
         (table.open, table.forgotten, table.lists) = (Self.emptyPartitions, [], KeptLists())
+        table.flushedIDs = FlushedIDCache()
         return table
     }
 

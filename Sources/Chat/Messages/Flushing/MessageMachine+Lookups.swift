@@ -25,8 +25,8 @@ extension MessageMachine {
         }
     }
 
-    /// The command together with its `Findings`, or the read that a worker must do to get them. Nil
-    /// if the command needs nothing from flushed entries.
+    /// The command together with its `Findings`, or the read that a worker must do to get them. The
+    /// worker's result goes to `takeCommand`. Nil if the command needs no flushed entries.
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         guard chats.lastFlush.number > 0 else { return nil }
         // A shortcut for a post with only a text, which avoids decoding it. It needs no lookup
@@ -97,6 +97,7 @@ extension MessageMachine {
     func plan(_ post: Post, at now: WallTime, in lookup: inout Lookup) {
         if post.hasDerivedID {
             for id in post.idsOfAttempts { plan(id, of: post, at: now, in: &lookup) }
+            narrowSearches(in: &lookup, at: now)
         } else {
             plan(post.clientID, of: post, at: now, in: &lookup)
         }
@@ -223,12 +224,14 @@ struct Lookup: HistoryReading {
         /// The newest entry that may have the id. That entry and all earlier ones are in history
         /// files.
         var start = ChatPosition()
+        /// No entry up to this one has the id.
+        var after = SequenceNumber.zero
 
         /// Compares the ids in the packed chunks, and decodes only a match. Most searches pass many
         /// entries and find none.
         func find(_ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry? {
             var (cursor, last) = (EntryCursor(history), start.head)
-            while last > .zero {
+            while last > after {
                 let scanned = try cursor.withChunk(at: last, load) {
                     (chunk) throws(DecodeFailure) in try scan(chunk, through: last)
                 }
@@ -269,6 +272,8 @@ struct Lookup: HistoryReading {
     var isNeeded = false
     var findings = Findings()
     var searches: [IDSearch] = []
+    /// Set only together with a search, so a worker runs it.
+    @OnHeap var indexing: IDIndexing?
     var target: FlushedTarget?
     /// On the heap, so that the lookup of a plain message stays small.
     @OnHeap var amendments: AmendmentLookup?
@@ -279,8 +284,16 @@ struct Lookup: HistoryReading {
     /// The reply if a history file cannot be read.
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
+    /// The command with its findings. With `indexing`, the new segments stand before it, and
+    /// `MessageMachine.takeCommand` takes them off.
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
-        try allFindings(load).prepended(to: command)
+        let completed = try allFindings(load).prepended(to: command)
+        guard let indexing else { return completed }
+        var writer = ByteWriter()
+        let segments = try indexing.newSegments(load)
+        writer.writeList(segments) { $0.write($1) }
+        writer.writeRaw(completed)
+        return writer.take()
     }
 
     func allFindings(_ load: ChunkLoader) throws(FlushedPlace) -> Findings {

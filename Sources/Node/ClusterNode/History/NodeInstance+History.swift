@@ -130,9 +130,11 @@ extension NodeInstance {
         case .coldBytes(let purpose):
             let page: MessageAnswer = isRefusal ? .refused(.unreadable) : .attachment(.bytes(bytes))
             finish(purpose, with: .page(page), at: moment)
-        case .lookup(let group, let replica, let lookup, _):
+        case .lookup(let group, let replica, let lookup, let reading):
             guard replicas.replicaID(of: group) == replica else { return }
-            drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
+            let result =
+                isRefusal ? bytes : replicas.takeCommand(from: bytes, of: reading, in: group)
+            drive(group, .lookedUp(lookup, result, isRefusal: isRefusal), at: moment)
             // Have the replicas handle their queued requests again.
             replicas.isAsked = true
         case .maintenance(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)

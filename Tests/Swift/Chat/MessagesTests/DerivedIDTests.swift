@@ -1,6 +1,7 @@
 import Base
 import MessageWire
 import Messages
+import TestSupport
 import Testing
 
 @Suite("A post whose id is derived from an Idempotency-Key")
@@ -60,6 +61,40 @@ struct DerivedIDTests {
         try moveEntries(of: &group, to: place)
         group.now += 1
         #expect(try group.apply(.post(attempt(daysAgo: 6))).seq == 3)
+    }
+
+    private func keyed(_ key: UInt64) -> MessageCommand {
+        var post = attempt(daysAgo: 1)
+        post.clientID = ClientMessageID(time: post.clientID.time, random: (key, key))
+        return .post(post)
+    }
+
+    @Test(.needsOptimizer)
+    func `reads the history files once, and then only for a retry`() throws {
+        var group = try TestGroup(users: [1])
+        for key: UInt64 in 1...9_000 { _ = try group.apply(keyed(key)) }
+        try group.restart(isFlushed: true)
+        #expect(try group.apply(keyed(9_001)).seq == 9_002)
+        let first = group.loadsCount
+        for key: UInt64 in 9_002...9_100 { #expect(try group.apply(keyed(key)).seq == key + 1) }
+        #expect(first > 0 && group.loadsCount == first)
+        for key: UInt64 in [1, 500, 4_500, 9_000, 9_050] {
+            #expect(try group.apply(keyed(key)).seq == key + 1)
+        }
+    }
+
+    @Test(.needsOptimizer, arguments: [3, 1_100] as [UInt64])
+    func `finds the keys that were flushed after it has indexed the chat`(count: UInt64) throws {
+        var group = try TestGroup(users: [1])
+        for round: UInt64 in 0..<5 {
+            let (first, last) = (round * count + 1, (round + 1) * count)
+            for key in first...last { _ = try group.apply(keyed(key)) }
+            group.flush()
+            group.writeRun()
+            for key: UInt64 in [1, last / 2, first, last] {
+                #expect(try group.apply(keyed(key)).seq == key + 1)
+            }
+        }
     }
 
     @Test func `differs from one with a client's id, which repeats only itself`() throws {

@@ -39,8 +39,12 @@ struct TestGroup {
     mutating func apply(_ command: MessageCommand) throws -> MessageReply {
         let lookup = machine.lookUp(before: command.encoded(), at: WallTime(milliseconds: now))
         var loads = 0
-        let (bytes, isRefusal) = resolve(lookup ?? .now(command.encoded()), counting: &loads)
+        let (result, isRefusal) = resolve(lookup ?? .now(command.encoded()), counting: &loads)
         loadsCount += loads
+        var bytes = result
+        if case .reading(let reading)? = lookup, !isRefusal {
+            bytes = machine.takeCommand(from: result, of: reading)
+        }
         return try MessageReply(decoding: isRefusal ? bytes : apply(bytes: bytes))
     }
 

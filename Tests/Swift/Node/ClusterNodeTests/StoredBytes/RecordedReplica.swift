@@ -29,11 +29,12 @@ struct RecordedReplica {
             if logged != bytes { recording.add("findings", logged) }
             try apply(logged: logged)
         case .reading(let reading):
-            let logged = try reading.run { (place) throws(FlushedPlace) in
+            let result = try reading.run { (place) throws(FlushedPlace) in
                 let found = chunks.filter { $0.chat == place.chat && $0.contains(place.seq) }
                 if found.isEmpty { throw place }
                 return found
             }
+            let logged = machine.takeCommand(from: result, of: reading)
             recording.add("findings", logged)
             try apply(logged: logged)
         }
