@@ -115,12 +115,14 @@ extension MessageMachine {
 
 extension ChatState {
     /// False only if the user has certainly never been a member. `formerMembers` drops users only
-    /// when it is full. It shrinks again only when users rejoin, and each join is an entry that is
-    /// not a message. So with few such entries, it cannot have been full. `head` counts all
-    /// entries, and `ord` the messages.
+    /// when it is full. It shrinks again only when users rejoin. So the room in it is at most the
+    /// number of members, and at most that of the entries that are not messages, since each join is
+    /// one. With more room than that, it cannot have been full. `head` counts all entries, and
+    /// `ord` the messages.
     fileprivate func mayHaveHad(_ user: UserID) -> Bool {
-        head.rawValue - entries.ord > Self.formerMembersMaximum - formerMembers.count
-            || formerMembers.contains(user)
+        let room = Self.formerMembersMaximum - formerMembers.count
+        let mayHaveBeenFull = members.count >= room && head.rawValue - entries.ord > room
+        return mayHaveBeenFull || formerMembers.contains(user)
     }
 }
 

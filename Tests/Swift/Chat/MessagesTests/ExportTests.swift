@@ -73,6 +73,17 @@ struct ExportTests {
         #expect(try group.restored().exportedTexts(of: 2) == ["long ago"])
     }
 
+    @Test func `reads nothing of a chat of others that has many reactions`() throws {
+        var group = try TestGroup(users: [1, 2])
+        _ = try group.post(by: 2)
+        for number in 0..<1_100 {
+            _ = try group.amend(2, .react(emoji: "+", isOn: number % 2 == 0), by: 1)
+        }
+        try group.restart(isFlushed: true)
+        #expect(group.loadsCount(of: .authored(AuthoredEntries(of: UserID(3), after: nil))) == 0)
+        #expect(group.loadsCount(of: .authored(AuthoredEntries(of: UserID(2), after: nil))) > 0)
+    }
+
     @Test func `has each of many chats once`() throws {
         var group = TestGroup()
         for number: UInt64 in 1...1_400 {
