@@ -9,6 +9,8 @@ struct UserList: Sendable {
         /// The log index at which the chat, or the user's read position in it, last changed.
         let changedAt: LogIndex
         let unreadCount: UInt32
+        /// Whether the user has a position in any thread of the chat.
+        let hasThreads: Bool
         /// No message up to this `seq` is unread.
         let unreadAfter: SequenceNumber
         /// When the first of the unread messages expires, so that they must be counted again.
@@ -19,6 +21,7 @@ struct UserList: Sendable {
             place = ListPlace(time: concerns.active, chat: chat)
             self.changedAt = max(changedAt, concerns.member.changedAt)
             (unreadCount, recount) = (unread.counts.total, unread.recount)
+            hasThreads = !concerns.member.threads.isEmpty
             unreadAfter = concerns.member.unreadAfter
         }
     }

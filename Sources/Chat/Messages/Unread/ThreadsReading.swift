@@ -68,10 +68,7 @@ extension MessageMachine {
     func threads(_ query: ThreadQuery) -> ThreadsReading? {
         let user = query.shown.counted.user
         var found: [(place: EntryPlace, state: ThreadState, isOnlyChosen: Bool)] = []
-        // The chats that the user's unread totals leave out. Used only for lookups, so the order
-        // does not matter.
-        let leftOut = Set(query.shown.counted.except)
-        for chat in query.chat.map({ [$0] }) ?? userChats[user].filter({ !leftOut.contains($0) }) {
+        for chat in query.chat.map({ [$0] }) ?? chatsThatMayHaveThreads(of: query.shown) {
             // `concerns` decides which messages of the chat are relevant to the user.
             guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
             else {
@@ -100,5 +97,18 @@ extension MessageMachine {
             }
         }
         return ThreadsReading(sources: sources, hasMore: found.count > limit)
+    }
+
+    /// Without the chats that the user's unread totals leave out. A cached list knows which chats
+    /// have no threads, which saves a look at each.
+    private func chatsThatMayHaveThreads(of shown: ShownChats) -> [ChatID] {
+        let user = shown.counted.user
+        let kept = chats.lists[user, KeptLists.Basis(blocked: shown.blocked, chats.expiry)]
+        let ids: [ChatID] =
+            kept?.list.lines.compactMap { $0.hasThreads ? $0.place.chat : nil } ?? userChats[user]
+        guard !ids.isEmpty else { return [] }
+        // Used only for lookups, so the order does not matter.
+        let leftOut = Set(shown.counted.except)
+        return ids.filter { !leftOut.contains($0) }
     }
 }

@@ -67,6 +67,20 @@ struct KeptListTests {
         }
     }
 
+    @Test func `the totals for notifications keep a list, and follow its changes`() throws {
+        var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1])
+        let query = MessageQuery.shownTotals([TestGroup.shown(to: 1)]).encoded()
+        for count: UInt64 in 1...3 {
+            try group.write(by: 2)
+            var loads = 0
+            let response = group.machine.serve(query)
+            let answer = try MessageAnswer(decoding: group.resolve(response, counting: &loads).0)
+            #expect(answer == .totals([UnreadTotals(messages: count, chats: 1)]))
+            #expect(group.machine.keptListBytes > 0)
+        }
+    }
+
     @Test(.needsOptimizer, arguments: 1...4 as ClosedRange<UInt64>)
     func `give the answers of a replica that keeps nothing`(seed: UInt64) throws {
         var story = Story(random: SeededRandom(seed: seed))
