@@ -93,6 +93,8 @@ struct StandingReactions: Hashable, Sendable {
         let popular = emojis.indices.sorted {
             (emojis[$1].users.count, $0) < (emojis[$0].users.count, $1)
         }
+        let top = popular.prefix(Self.shownEmojisMaximum)
+        if top.indices.allSatisfy({ isFirstChoice(top[$0], after: top[..<$0]) }) { return Set(top) }
         // Used only for lookups, so its order does not matter.
         var turnsTaken: [UserID: Int] = [:]
         let turns = popular.map { index in
@@ -104,6 +106,14 @@ struct StandingReactions: Hashable, Sendable {
         }
         let order = popular.indices.sorted { (turns[$0], $0) < (turns[$1], $1) }
         return Set(order.prefix(Self.shownEmojisMaximum).map { popular[$0] })
+    }
+
+    /// Whether one of the emoji's first users has none of the more popular emojis, so that it gets
+    /// a first turn. That usually holds, and costs far less than counting everybody's turns.
+    private func isFirstChoice(_ index: Int, after morePopular: ArraySlice<Int>) -> Bool {
+        emojis[index].users.prefix(Self.shownUsersMaximum).contains { user in
+            !morePopular.contains { emojis[$0].users.contains(user) }
+        }
     }
 }
 
