@@ -212,10 +212,12 @@ extension JSONWriter {
         guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
             return value(entry.preview())
         }
+        // A text of this size need not be encoded to know that it is too long.
+        let textBytes = entry.text?.count ?? 0
+        guard textBytes < EntryFrame.wholeBytesMaximum else { return value(entry.preview()) }
         // Most entries are certainly small enough, and need not be encoded twice to find their
         // size. Escapes make a text six times as long at most.
-        let isSmall =
-            entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
+        let isSmall = textBytes < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
         value(
             isSmall || entry.encodedTail().count < EntryFrame.wholeBytesMaximum
                 ? entry : entry.preview())
