@@ -21,6 +21,9 @@ extension MessageMachine {
     /// `badges`, and the count of unflushed bytes that searches have scanned.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
+        if case .success(.threads(let wanted)) = decoded, wanted.chat == nil {
+            refreshList(of: wanted.shown)
+        }
         if case .success(.search) = decoded { return serve(search: decoded) }
         if case .success(.byKey(.search)) = decoded { return serve(search: decoded) }
         if case .success(.shownTotals(let users)) = decoded { return serve(totalsOf: users) }
@@ -48,7 +51,13 @@ extension MessageMachine {
     /// So the counted chats are recorded in `badges`: when one of them changes, the badge may need
     /// a correction.
     private mutating func serve(totalsOf users: [ShownChats]) -> MachineResponse {
-        let reading = totals(of: users)
+        var pending: [PendingTotals] = []
+        for shown in users {
+            // One user at a time, because the next user's list may evict this one.
+            refreshList(of: shown)
+            pending += totals(of: [shown]).users
+        }
+        let reading = TotalsReading(users: pending)
         for (shown, totals) in zip(users, reading.users) where badges.count < Self.badgesMaximum {
             let hasExceptions = !shown.blocked.isEmpty || !shown.counted.except.isEmpty
             guard hasExceptions || !totals.counted.isEmpty else { continue }

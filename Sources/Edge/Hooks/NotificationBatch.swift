@@ -84,6 +84,8 @@ struct NotificationBatch: Sendable {
     private var notices: [Notice] = []
     /// The profiles of the messages' senders, for their names.
     private var senders: [Profile] = []
+    /// The users whose totals were asked for, each once.
+    private var countedUsers: [UserID] = []
 
     init(of members: [Member], in group: ReplicaGroupID, for target: NotificationTarget) {
         self.members = members
@@ -112,7 +114,7 @@ struct NotificationBatch: Sendable {
         case (.names, .found(.profiles(let profiles))):
             senders = profiles
             return askForTotals()
-        case (.totals, .page(.totals(let totals))) where totals.count == notices.count:
+        case (.totals, .page(.totals(let totals))) where totals.count == countedUsers.count:
             return .done(events(with: totals))
         case (.totals, _):
             lacksTotals = true
@@ -180,15 +182,28 @@ struct NotificationBatch: Sendable {
 
     private mutating func askForTotals() -> Step {
         guard target.hasBadges else { return .done(events(with: nil)) }
-        let query = MessageQuery.shownTotals(notices.map(\.counted))
-        let partitions = notices.map { $0.partitions }
+        var counted: [ShownChats] = []
+        var partitions: [[PartitionID]] = []
+        for notice in notices {
+            if let place = countedUsers.firstIndex(of: notice.member.user) {
+                // A user's notices differ only in the partition of their own chat, which is last.
+                if let own = notice.partitions.last, !partitions[place].contains(own) {
+                    partitions[place].append(own)
+                }
+            } else {
+                countedUsers.append(notice.member.user)
+                counted.append(notice.counted)
+                partitions.append(notice.partitions)
+            }
+        }
         phase = .totals
-        return .askForTotals(.merged(query, partitions: partitions))
+        return .askForTotals(.merged(.shownTotals(counted), partitions: partitions))
     }
 
     private func events(with totals: [UnreadTotals]?) -> [HookEvent] {
-        notices.enumerated().flatMap { index, notice -> [HookEvent] in
-            let (member, total) = (notice.member, totals?[index].messages)
+        notices.flatMap { notice -> [HookEvent] in
+            let member = notice.member
+            let total = countedUsers.firstIndex(of: member.user).flatMap { totals?[$0].messages }
             guard total != nil || !member.needsTotal else { return [] }
             let sender = senders.first { $0.user == notice.message?.entry.from }
             return notice.devices.map { device in
