@@ -59,7 +59,7 @@ extension CoordinationMachine {
         switch undo {
         case .created(let slot, let parentChangedBy):
             let node = tree.remove(slot)
-            if let session = node.kind.session { removeEphemeral(slot, of: session) }
+            if let session = node.kind.session { removeEphemeral(slot, at: node.path, of: session) }
             tree[node.parent].childrenCreated &-= 1
             tree[node.parent].childrenChangedBy = parentChangedBy
         case .deleted(let node, let slot, let wasFirst, let parentChangedBy):
@@ -75,10 +75,13 @@ extension CoordinationMachine {
     }
 
     /// Removes a deleted ephemeral znode from its session.
-    mutating func removeEphemeral(_ slot: UInt32, of session: CoordinationSessionID) {
+    mutating func removeEphemeral(
+        _ slot: UInt32, at path: ZnodePath, of session: CoordinationSessionID
+    ) {
+        let index = remainingIndex(of: slot, at: path, in: session)
         sessions.update(session) { state in
             state.ephemerals.remove(slot)
-            if let index = state.closing?.remaining.firstIndex(of: slot) {
+            if let index, index < state.ephemeralsCount, state.closing?.remaining[index] == slot {
                 state.closing?.remaining.remove(at: index)
             }
         }
@@ -86,14 +89,29 @@ extension CoordinationMachine {
 
     /// Adds an ephemeral znode to its session again when its deletion is undone.
     private mutating func restoreEphemeral(_ slot: UInt32, of session: CoordinationSessionID) {
-        // A session that has ended is `closing` until its ephemeral znodes are deleted. It keeps
-        // the remaining ones in descending order of path.
-        guard let remaining = sessions[session]?.closing?.remaining else {
+        guard let index = remainingIndex(of: slot, at: tree[slot].path, in: session) else {
             sessions.update(session) { $0.ephemerals.insert(slot) }
             return
         }
-        let path = tree[slot].path
-        let index = remaining.firstIndex { tree[$0].path < path } ?? remaining.count
         sessions.update(session) { $0.closing?.remaining.insert(slot, at: index) }
+    }
+
+    /// Where a znode stands or belongs among those that a `closing` session has yet to delete,
+    /// which are in descending order of path. Nil if the session is not closing.
+    ///
+    /// The znode may have left the tree already, so this never reads `tree[slot]`.
+    private func remainingIndex(
+        of slot: UInt32, at path: ZnodePath, in session: CoordinationSessionID
+    ) -> Int? {
+        guard let remaining = sessions[session]?.closing?.remaining else { return nil }
+        // The session itself deletes from the end.
+        if remaining.last == slot { return remaining.count - 1 }
+        var (low, high) = (0, remaining.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if remaining[middle] == slot { return middle }
+            if tree[remaining[middle]].path < path { high = middle } else { low = middle + 1 }
+        }
+        return low
     }
 }

@@ -144,8 +144,8 @@ extension CoordinationMachine {
         into effects: inout [CoordinationEffect]
     ) -> Bool {
         while budget > 0 {
-            let slot = sessions.update(id) { $0.closing?.remaining.popLast() } ?? nil
-            guard let slot else { return true }
+            // `remove` also takes the slot out of `remaining`.
+            guard let slot = sessions[id]?.closing?.remaining.last else { return true }
             remove(slot, by: zxid, into: &effects)
             budget -= 1
         }

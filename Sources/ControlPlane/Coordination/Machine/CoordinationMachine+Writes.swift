@@ -101,7 +101,7 @@ extension CoordinationMachine {
         let parent = tree[slot].parent
         let wasFirst = tree[parent].firstChild == slot
         let node = tree.remove(slot)
-        if let session = node.kind.session { removeEphemeral(slot, of: session) }
+        if let session = node.kind.session { removeEphemeral(slot, at: node.path, of: session) }
         journal?.append(
             .deleted(
                 node, slot: slot, wasFirst: wasFirst,

@@ -185,6 +185,26 @@ struct SessionTests {
         #expect(tree.machine.counts.ephemerals == 0)
     }
 
+    @Test("others may delete any znode of a closing session", .needsOptimizer)
+    func deletionsWhileClosing() {
+        var tree = Self.crowded(6_000)
+        #expect(tree.close(1) == .sessionClosing)
+        let gone = [105_999, 105_000, 105_500, 105_501, 105_001, 105_998]
+        let deletions: [MultiOperation] = gone.map {
+            .delete(DeleteRequest(path: ZnodePath(Bytes("/e\($0)"))))
+        }
+        let failing: [MultiOperation] = deletions + [.check(CheckRequest(path: "/no"))]
+        _ = tree.write(.multi(failing), session: 2)
+        #expect(tree.machine.session(Self.one)?.ephemeralsCount == 1_000)
+        for deletion in deletions.prefix(3) {
+            #expect(tree.write(.one(deletion), session: 2) == .deleted)
+        }
+        tree.apply(.continueClosing)
+        let left: [Int] = (105_001..<105_999).filter { $0 != 105_500 }
+        let expected: [String] = left.map { "deleted /e\($0)" }
+        #expect(tree.changes == expected)
+    }
+
     @Test("znodes that fit into one entry are deleted by one, this or the next")
     func wholeEntries() {
         var tree = Self.crowded(3_000)
