@@ -137,7 +137,10 @@ extension SessionsAnswer.LogIn: JSONBody {
 extension ConfirmationRequest: JSONBody {
     func writeMembers(into json: inout JSONWriter) { json.member("code", code) }
 
-    init(from fields: Fields) throws(ErrorReport) { code = try fields.text("code") }
+    init(from fields: Fields) throws(ErrorReport) {
+        // The limit leaves room for the white space that a copied code may have.
+        code = try fields.text("code", atMost: 1_024)
+    }
 }
 
 extension FactorSecret: JSONBody {

@@ -1,4 +1,5 @@
 public import Base
+import ChatTypes
 
 /// The body of `POST /v1/users`.
 public struct UserRequest: Hashable, Sendable {
@@ -95,9 +96,12 @@ extension UserRequest: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        self.init(name: try fields.text("name"), password: try fields.bytes("password"))
-        displayName = try fields.optionalText("display_name")
-        email = try fields.optionalText("email")
+        self.init(
+            name: try fields.text("name", atMost: AccountBounds.nameBytesMaximum),
+            password: try fields.bytes("password"))
+        displayName = try fields.optionalText(
+            "display_name", atMost: AccountBounds.displayNameBytesMaximum)
+        email = try fields.optionalText("email", atMost: EmailAddress.bytesMaximum)
     }
 }
 
@@ -120,7 +124,8 @@ extension SessionRequest: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
-            name: try fields.text("name"), password: try fields.bytes("password"),
+            name: try fields.text("name", atMost: EmailAddress.bytesMaximum),
+            password: try fields.bytes("password"),
             device: try fields.optionalIdentifier("device"))
         wantsCookie = try fields.optionalFlag("cookie") ?? false
         otp = try fields.oneTimeCode()

@@ -56,8 +56,13 @@ extension UploadRequest: JSONBody {
     /// Normalises and checks a media type. Browsers give an empty type to files that they do not
     /// know, and add parameters such as `;codecs=opus` to recordings.
     private static func mediaType(in text: String) throws(ErrorReport) -> String {
-        let type = text.prefix { $0 != ";" }.split(separator: " ").joined(separator: " ")
-            .lowercased()
+        let head = text.utf8.prefix { $0 != UInt8(ascii: ";") }
+        // Working on characters is slow, so refuse a long text first. Spaces may surround a type.
+        guard head.count <= 2 * typeBytesMaximum else {
+            throw .invalidField("type", "must have \(typeBytesMaximum) bytes at most")
+        }
+        let type = String(decoding: head, as: UTF8.self).split(separator: " ")
+            .joined(separator: " ").lowercased()
         guard !type.isEmpty else { return unknownType }
         let names = type.split(separator: "/", omittingEmptySubsequences: false)
         // RFC 6838 §4.2.

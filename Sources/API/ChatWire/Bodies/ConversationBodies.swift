@@ -170,7 +170,7 @@ extension GroupRequest {
         history = try fields.optionalChoice("history") ?? .all
         isReused = try fields.optionalFlag("reuse") ?? false
         settings = try GroupSettings(ofNewGroup: fields)
-        if let field = GroupEdit(settings: settings).invalidField {
+        if let field = GroupEdit(title: title, settings: settings).invalidField {
             throw .invalidField(field.name, field.reason)
         }
         isSealed = try fields.optionalFlag("sealed") ?? false

@@ -169,7 +169,8 @@ extension PushRequest: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
-            provider: try fields.text("provider"), token: try fields.text("token"),
+            provider: try fields.text("provider", atMost: AccountBounds.pushProviderBytesMaximum),
+            token: try fields.text("token", atMost: AccountBounds.pushTokenBytesMaximum),
             options: PushOptions(
                 environment: try fields.optionalChoice("environment"),
                 bundleID: try fields.optionalText("bundle_id"),

@@ -166,10 +166,17 @@ extension ProfileRequest: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        displayName = try fields.optionalText("display_name")
-        email = try fields.optionalText("email")
-        about = try fields.optionalText("about")
+        displayName = try fields.optionalText(
+            "display_name", atMost: AccountBounds.displayNameBytesMaximum)
+        email = try fields.optionalText("email", atMost: EmailAddress.bytesMaximum)
+        about = try fields.optionalText("about", atMost: AccountBounds.aboutBytesMaximum)
         status = try fields.optionalFields("status").map(StatusNote.init)
+        let (emoji, text) = (AccountBounds.emojiBytesMaximum, AccountBounds.statusBytesMaximum)
+        if let status, status.emoji.utf8.count > emoji || status.text.utf8.count > text {
+            throw .invalidField(
+                "status", "must have an emoji of \(emoji) bytes and a text of \(text) bytes at most"
+            )
+        }
         sharesReads = try fields.optionalFlag("receipts")
         avatar = try fields.optionalPicture("avatar")
         isDisabled = try fields.optionalFlag("disabled")

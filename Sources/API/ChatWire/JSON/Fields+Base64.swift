@@ -16,12 +16,17 @@ extension Fields {
     static func decode(
         base64 text: Bytes, of name: StaticString, bytesMaximum: Int
     ) throws(ErrorReport) -> Bytes {
+        // The length of the text tells that of the bytes, so a long one need not be decoded.
+        if text.count >= 4, text.count.isMultiple(of: 4) {
+            let padding = (1...2).filter { text[text.count - $0] == UInt8(ascii: "=") }.count
+            let count = text.count / 4 * 3 - padding
+            guard count <= bytesMaximum else {
+                throw .tooLarge("\(name)", bytesCount: count, maximum: bytesMaximum)
+            }
+        }
         guard let bytes = Base64.decode(text), !bytes.isEmpty else {
             throw .invalidField(
                 "\(name)", "must be base64 of at least one byte: with + and /, padded, on one line")
-        }
-        guard bytes.count <= bytesMaximum else {
-            throw .tooLarge("\(name)", bytesCount: bytes.count, maximum: bytesMaximum)
         }
         return bytes
     }

@@ -57,6 +57,18 @@ struct Fields {
         try require(name, try optionalText(name))
     }
 
+    /// A text of a request. Its length is checked before anything else reads it.
+    func optionalText(_ name: StaticString, atMost maximum: Int) throws(ErrorReport) -> String? {
+        if let bytes = try optionalBytes(name), bytes.count > maximum {
+            throw .invalidField("\(name)", "must have \(maximum) bytes at most")
+        }
+        return try optionalText(name)
+    }
+
+    func text(_ name: StaticString, atMost maximum: Int) throws(ErrorReport) -> String {
+        try require(name, try optionalText(name, atMost: maximum))
+    }
+
     func optionalChoice<Choice: RawRepresentable & CaseIterable>(
         _ name: StaticString, _ type: Choice.Type = Choice.self
     ) throws(ErrorReport) -> Choice? where Choice.RawValue == String {

@@ -122,11 +122,6 @@ struct EditProfile: Operation, ProvenOperation {
             status: status)
         try request.check(body.data, needing: .users)
         data = body.data
-        // `data` and `email` are stored before the rest. Check the other fields now, so that a
-        // refused call changes nothing.
-        if body.email != nil || body.data != nil, let field = change.refusedField {
-            throw ErrorReport(MembershipRefusal.invalidField(field))
-        }
         try request.check(email: body.email)
         (user, email, change.email) = (request.user, body.email, nil)
         check = email == nil ? ProofCheck(Proof(), of: request) : try ProofCheck(request)

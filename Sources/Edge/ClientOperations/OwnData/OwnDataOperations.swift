@@ -153,8 +153,12 @@ struct PutValue: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(ValueRequest.self)
-        let change = AccountCommand.Change.setData(
-            key: try request.key(), value: body.value.encoded(), version: body.version)
+        let (key, value) = (try request.key(), body.value.encoded())
+        // The group would refuse it too, but only after it has replicated the whole value.
+        guard value.count <= MembershipBounds.valueBytesMaximum else {
+            throw ErrorReport(MembershipRefusal.tooLarge)
+        }
+        let change = AccountCommand.Change.setData(key: key, value: value, version: body.version)
         command = AccountCommand(request.user, change)
     }
 

@@ -21,9 +21,7 @@ extension OperationRequest {
         guard !EmailAddress.hasControlCharacter(email) else {
             throw .invalidField("email", "must not contain a control character")
         }
-        // The membership group reports a text that is too long.
-        guard EmailAddress(email) == nil, email.utf8.count <= EmailAddress.bytesMaximum
-        else { return }
+        guard EmailAddress(email) == nil else { return }
         throw .invalidField("email", EmailAddress.rule)
     }
 }

@@ -37,7 +37,7 @@ public struct ExternalReference: Hashable, Sendable {
 
     /// The look-up of this reference alone. Throws if the request's key may not use external ids.
     public func lookup(for request: OperationRequest) throws(ErrorReport) -> ClusterRequest? {
-        try ExternalReferences([self], in: request).lookup
+        try ExternalReferences(self, in: request).lookup
     }
 
     public func number(in answer: ClusterResponse) throws(ErrorReport) -> UInt64 {
@@ -65,37 +65,48 @@ struct ExternalReferences: Sendable {
         ("user", .user), ("members", .user), ("mentions", .user), ("to", .user), ("chat", .chat),
     ]
 
-    private var users: [Bytes] = []
-    private var chats: [Bytes] = []
+    private var users: Set<Bytes> = []
+    private var chats: Set<Bytes> = []
 
     /// - Parameter request: has the server key, whose rights are checked.
-    init(_ references: [ExternalReference], in request: OperationRequest) throws(ErrorReport) {
-        guard let field = references.first?.field else { return }
-        guard request.seesExternalIDs else {
-            let reason = "ext: needs a server key with the right read, users or chats"
-            throw ErrorReport(.notAllowed, in: field, reason)
-        }
-        users = Set(references.filter { $0.kind == .user }.map(\.id)).sorted()
-        chats = Set(references.filter { $0.kind == .chat }.map(\.id)).sorted()
-        guard users.count + chats.count <= AppBounds.externalIDsMaximum else {
-            let reason = "a request may have \(AppBounds.externalIDsMaximum) ids with ext: at most"
-            throw .invalidField(references[references.count - 1].field, reason)
-        }
+    init(_ reference: ExternalReference, in request: OperationRequest) throws(ErrorReport) {
+        try add(reference, isAllowed: request.seesExternalIDs)
     }
 
-    /// Finds the references in the path, the query and the body.
+    /// Finds the references in the path, the query and the body. It stops at the first one that is
+    /// refused, so a list of 100,000 costs no more than one just over the limit.
     init(in request: OperationRequest, to endpoint: Endpoint) throws(ErrorReport) {
-        var found: [ExternalReference] = []
-        _ = try Self.rewrite(request, to: endpoint) { reference in
-            found.append(reference)
+        let isAllowed = request.seesExternalIDs
+        var found = ExternalReferences()
+        _ = try Self.rewrite(request, to: endpoint) {
+            (reference: ExternalReference) throws(ErrorReport) -> UInt64 in
+            try found.add(reference, isAllowed: isAllowed)
             return 0
         }
-        try self.init(found, in: request)
+        self = found
+    }
+
+    private init() {}
+
+    private mutating func add(_ reference: ExternalReference, isAllowed: Bool) throws(ErrorReport) {
+        guard isAllowed else {
+            let reason = "ext: needs a server key with the right read, users or chats"
+            throw ErrorReport(.notAllowed, in: reference.field, reason)
+        }
+        switch reference.kind {
+        case .user: users.insert(reference.id)
+        case .chat: chats.insert(reference.id)
+        }
+        guard users.count + chats.count <= AppBounds.externalIDsMaximum else {
+            let reason = "a request may have \(AppBounds.externalIDsMaximum) ids with ext: at most"
+            throw .invalidField(reference.field, reason)
+        }
     }
 
     /// The query for the numbers; nil if the request has no references.
     var lookup: ClusterRequest? {
-        users.isEmpty && chats.isEmpty ? nil : .lookUp(.app(.owners(users: users, chats: chats)))
+        if users.isEmpty, chats.isEmpty { return nil }
+        return .lookUp(.app(.owners(users: users.sorted(), chats: chats.sorted())))
     }
 
     /// Returns the request with the numbers from the answer to its `lookup`.

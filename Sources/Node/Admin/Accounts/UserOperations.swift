@@ -147,6 +147,9 @@ struct ImportUser: AdminOperation {
 
     func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let email: String? = input.email
+        if let field = ProfileChange(displayName: input.displayName, email: email).refusedField {
+            return [AdminDirective(failing: .membership(.refused(.invalidField(field))))]
+        }
         // A line break in the address would add a header to a mail.
         if EmailAddress.hasControlCharacter(email ?? "") {
             let message: String = "email: must not contain a control character"

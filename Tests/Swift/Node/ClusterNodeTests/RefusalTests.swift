@@ -58,7 +58,7 @@ struct RefusalTests {
             ("POST \(chat)/messages", draft, "5 Unicode scalars in a text (chats.textScalars"),
             ("POST /v1/attachments", #"{\#(file),"size":200001}"#, "attachment reached: 200000"),
             ("POST /v1/attachments", #"{\#(file),"size":100001}"#, "caller reached: 100000 bytes"),
-            ("PATCH /v1/users/me", #"{"about":"\#(Self.long(600_000))"}"#, "524288 bytes"),
+            ("PUT /v1/users/me/data/a", #"{"value":"\#(Self.long(600_000))"}"#, "16384 bytes"),
             ("PUT /v1/users/me/data/a", #"{"value":"\#(Self.long(17_000))"}"#, "16384 bytes"),
         ]
         for (line, body, message) in expected {
