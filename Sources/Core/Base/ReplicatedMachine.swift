@@ -166,9 +166,14 @@ extension Bytes: MachineReply {
 public protocol MachineSnapshot: Sendable {
     /// Appends the bytes that `init(restoring:)` reads. Equal states give equal bytes.
     func encode(into writer: inout ByteWriter)
+
+    /// The `digest` that the state machine had when this view was taken.
+    var digest: UInt64 { get }
 }
 
 extension MachineSnapshot {
+    public var digest: UInt64 { XXH64.hash(encode()) }
+
     public func encode() -> Bytes {
         var writer = ByteWriter()
         encode(into: &writer)

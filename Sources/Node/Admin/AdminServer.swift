@@ -88,6 +88,7 @@ public struct AdminServer: Sendable {
     private var lastList = UInt64.max
     /// Requests to the S3 bucket that the node has not taken yet.
     private var objectRequests: [(ConnectionID, ObjectRequest)] = []
+    public var digests = DigestRequests()
     public var pushTests = PushTests()
     public var mailTest: MailTest?
     public var readiness: ReplicaReadiness
@@ -110,7 +111,7 @@ public struct AdminServer: Sendable {
     /// Whether requests or responses wait for the node.
     @inlinable public var hasWork: Bool {
         !due.isEmpty || !responses.isEmpty || !ready.isEmpty || pushTests.hasWork
-            || mailTest?.hasWork == true
+            || mailTest?.hasWork == true || digests.hasWork
     }
 
     public mutating func connected(_ connection: ConnectionID, at now: Instant) {

@@ -20,6 +20,8 @@ struct PendingWork: Sendable {
         case splitTrial
         /// The decoding of the answers that were collected from all nodes.
         case gathering
+        /// The hashing of all replicas' states for operators.
+        case digests
         /// The making of a rebuilt group's first state, with the id of the rebuild.
         case rebuild(UInt64)
         /// The freeing of a large value.

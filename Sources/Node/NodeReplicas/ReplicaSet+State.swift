@@ -163,6 +163,16 @@ extension ReplicaSet {
         }
     }
 
+    /// A copy-on-write view of the replica's state machine, for a worker to read.
+    public func snapshot(of group: ReplicaGroupID) -> (any MachineSnapshot)? {
+        switch slots[group] {
+        case .coordination: return coordination.span[0].machine.snapshot
+        case .membership(let index): return membership.span[index].machine.snapshot
+        case .messages(let index): return messages.span[index].machine.snapshot
+        case nil: return nil
+        }
+    }
+
     /// The state of a group, for a backup.
     public func captured(_ group: ReplicaGroupID) -> CapturedState? {
         switch slots[group] {

@@ -32,8 +32,6 @@ public enum AdminDirective: Sendable {
     case beginScrub
     /// Lets this empty node found a cluster with the other nodes of its configuration file.
     case foundCluster
-    /// Remembers the digests (hashes) of these groups' states for later status reports.
-    case keepDigests([GroupStatus])
     /// Remembers what this readiness probe has found, for later probes.
     case keepReadiness(ReplicaReadiness)
 
@@ -48,6 +46,8 @@ public enum AdminDirective: Sendable {
     case gather(MonitorRequest)
     /// Responds with the page of metrics.
     case scrape
+    /// Responds with this node's replicas and the digests (hashes) of their states.
+    case digestGroups
     case readTree(TreeSubject)
     case changeGroup(ReplicaGroupID, GroupChange)
     case changeSetting(SettingsStatus.Setting)

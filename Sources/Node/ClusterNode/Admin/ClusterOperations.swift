@@ -52,12 +52,10 @@ struct ListGroups: AdminOperation {
     let input: GroupsQuery
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        if input.wantsDigests { return [.digestGroups] }
         let groups = GroupStatus.list(
             node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
-        guard input.wantsDigests else { return [respond(groups)] }
-        let replicas = node.replicas
-        let digested = groups.map { $0.withDigest(from: replicas) }
-        return [.keepDigests(digested), respond(digested)]
+        return [respond(groups)]
     }
 }
 

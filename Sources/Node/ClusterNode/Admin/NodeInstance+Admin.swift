@@ -26,6 +26,7 @@ extension NodeInstance {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
         sendTestMail(at: moment, into: &directives)
+        startDigests(at: moment, into: &directives)
         while let (connection, request) = admin.call({ $0.takeObjectRequest() }) {
             startWork(.bucket(request), for: .admin(connection), into: &directives)
         }
@@ -134,7 +135,7 @@ extension NodeInstance {
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
             case .beginScrub: history.beginScrub(at: now)
             case .foundCluster: foundCluster(at: moment)
-            case .keepDigests(let groups): monitor.call { $0.rememberDigests(of: groups) }
+            case .digestGroups: admin.call { $0.digests.add(connection) }
             case .keepReadiness(let readiness): admin.call { $0.readiness = readiness }
             case .report:
                 let body = report(at: moment).encoded()

@@ -42,13 +42,6 @@ extension GroupStatus {
         }
     }
 
-    /// Adds the digest, which is slow: it is a hash over the replica's whole state.
-    func withDigest(from replicas: ReplicaSet) -> GroupStatus {
-        var status = self
-        status.digest = replicas.digest(of: group)
-        return status
-    }
-
     /// Fills in the voters and learners of the group, as this replica knows them.
     private mutating func describe(
         _ raft: RaftInstance, preferred: NodeID, at now: Instant

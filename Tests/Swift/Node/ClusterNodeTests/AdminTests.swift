@@ -90,6 +90,11 @@ struct AdminTests {
                 try cluster.ask(AdminRoutes.groups(GroupsQuery(digests: true)), at: node).body)
             #expect(groups.map(\.group) == cluster.groups.map(\.id))
             #expect(groups.allSatisfy { $0.node == id && $0.leader != nil && $0.digest != nil })
+            // A worker hashes a view of each state, and must get the state machine's own digest.
+            for status in groups {
+                let own: UInt64? = cluster.nodes[node].instance?.digest(of: status.group)
+                #expect(status.digest == own)
+            }
             applied.append(groups.map(\.applied))
             let shards = try ShardStatus.decodeList(
                 try cluster.ask(AdminRoutes.shards(), at: node).body)
