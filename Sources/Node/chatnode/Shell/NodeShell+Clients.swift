@@ -55,7 +55,7 @@ extension NodeShell {
             connection.isListed = false
             guard connection.phase != .closed else { continue }
             guard connection.wantsBytes else {
-                if connection.input.isBroken { drop(connection) }
+                if connection.input.isBroken { drop(broken: connection, from: &now, until: end) }
                 continue
             }
             if waiting.isEmpty, now.nanoseconds < end, !isCrowded || connection.reads.isQuiet {
@@ -76,6 +76,15 @@ extension NodeShell {
             let cost = serve(connection, isCrowded: isCrowded, from: &now)
             waiting.charge(cost, to: &connection.tag)
         } while now.nanoseconds < end
+    }
+
+    /// Dropping counts towards the time for reading, because thousands of connections can break at
+    /// once. If that time is up, the connection is listed again for the next iteration.
+    private func drop(broken connection: ShellConnection, from now: inout Instant, until end: Int64)
+    {
+        guard now.nanoseconds < end else { return updateInterest(of: connection) }
+        drop(connection)
+        now = SystemClock.instant()
     }
 
     /// Reads the client of this kind that has waited longest, whatever its place in the queue.

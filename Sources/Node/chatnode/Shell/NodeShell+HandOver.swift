@@ -5,8 +5,8 @@ import SystemIO
 /// compute their TLS handshakes. Until a connection comes back, new bytes for it are held.
 extension NodeShell {
     /// Writes to these clients. If they are few, this thread does it, since a hand-over would take
-    /// longer. This thread writes to at most `socketCallsMaximum`, and leaves the rest to the next
-    /// loop iteration.
+    /// longer. This thread writes to at most `socketCallsMaximum`, closes at most `closesMaximum`,
+    /// and leaves the rest to the next loop iteration.
     func flush(clients: [ShellConnection]) {
         let handsOver =
             threads.isWorthHandingOver(writes: clients.count)
@@ -14,14 +14,19 @@ extension NodeShell {
         if handsOver {
             threads.begin(writes: clients.compactMap { $0.canHandOverWrite ? $0.handOver() : nil })
         }
-        var writesCount = 0
+        var (writesCount, closesCount) = (0, 0)
         for connection in clients {
             if !connection.isHandedOver {
-                writesCount += 1
-                if writesCount > Self.socketCallsMaximum {
+                // Closes that wait do not count as writes, so open connections pass them.
+                let isClosing = connection.phase == .draining
+                if writesCount >= Self.socketCallsMaximum
+                    || isClosing && closesCount >= Self.closesMaximum
+                {
                     postponed.append(connection)
                     continue
                 }
+                writesCount += 1
+                if isClosing { closesCount += 1 }
             }
             connection.isDirty = false
             flush(connection)

@@ -108,10 +108,13 @@ extension NodeShell {
 
     // MARK: Writing
 
-    /// The most clients that this thread writes to in one go, and that it drops in one loop
-    /// iteration. A node that gets fenced closes all clients at once, and heartbeats must not wait
-    /// for that many system calls.
+    /// The most clients that this thread writes to in one go. A node that gets fenced closes all
+    /// clients at once, and heartbeats must not wait for that many system calls.
     static var socketCallsMaximum: Int { 512 }
+    /// The most of these writes that also end the connection, which costs several times as much.
+    /// It also limits the drops after a timeout in one iteration. It exceeds what an iteration
+    /// accepts, so that closing keeps up.
+    static var closesMaximum: Int { 128 }
 
     func send(_ bytes: Bytes, over id: ConnectionID) {
         guard let connection = connections[id],
@@ -264,7 +267,7 @@ extension NodeShell {
     }
 
     func closeDrained(at now: Instant) {
-        for _ in 0..<Self.socketCallsMaximum {
+        for _ in 0..<Self.closesMaximum {
             guard let id = closing.popDue(atNanoseconds: now.nanoseconds) else { return }
             guard let connection = connections[id] else { continue }
             if connection.isHandedOver {
