@@ -81,6 +81,11 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
+    /// Tells the shell which call of the API a slow step began: see `GatewayInstance.lastCall`.
+    public func lastCall(since start: Instant) -> String? {
+        gateway.read { $0.lastCall(since: start) }
+    }
+
     /// Tells the shell since when commands have been queued: see
     /// `RequestRouter.commandsQueuedSince`.
     public var commandsQueuedSince: Instant? { router.commandsQueuedSince }

@@ -14,6 +14,7 @@ extension GatewayInstance {
         _ type: any Operation.Type, _ request: OperationRequest, for context: RequestContext
     ) -> OperationResult? {
         var (request, context) = (request, context)
+        newestCall = (type, now.monotonic)
         if let key = request.serverKey { context.keyName = key.name }
         if type.revokesTokens {
             context.revokes =

@@ -78,6 +78,9 @@ public struct GatewayInstance: Sendable {
     /// The clients that are to be sent to their home nodes.
     var relocations: RelocationQueue
 
+    /// The call of the API that began last, for the log line about a slow iteration.
+    var newestCall: (type: any Operation.Type, at: Instant)?
+
     public internal(set) var counters = GatewayCounters()
     public internal(set) var traffic = GatewayTraffic()
     public var checkStatistics: CheckStatistics { checks.statistics }
@@ -317,6 +320,12 @@ public struct GatewayInstance: Sendable {
         consider(uploads.nextDeadline)
         consider(notices.nextDeadline)
         return earliest
+    }
+
+    /// The route of the last call, such as `PUT /v1/blocks/{id}`; nil if it began before `start`.
+    public func lastCall(since start: Instant) -> String? {
+        guard let newestCall, start <= newestCall.at else { return nil }
+        return newestCall.type.endpoint.description
     }
 
     /// This node's clock, corrected to the time that the nodes agree on. Clients are told this

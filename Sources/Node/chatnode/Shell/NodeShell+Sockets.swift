@@ -80,12 +80,13 @@ extension NodeShell {
 
     func deliver(_ plain: Bytes, from connection: ShellConnection) {
         if connection.phase == .open, !plain.isEmpty {
+            let activity = TurnProfile.Activity(reading: connection.port)
             if connection.port == .peer {
-                handle(.peerReceived(connection.id, plain))
+                handle(.peerReceived(connection.id, plain), as: activity)
             } else if connection.refusesMessages {
-                handle(.overdueClientReceived(connection.id, plain))
+                handle(.overdueClientReceived(connection.id, plain), as: activity)
             } else {
-                handle(.clientReceived(connection.id, plain))
+                handle(.clientReceived(connection.id, plain), as: activity)
             }
         }
         if connection.transport.tls?.isEnded == true { inputEnded(connection) }

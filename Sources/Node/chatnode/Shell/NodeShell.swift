@@ -137,6 +137,7 @@ final class NodeShell {
     /// Makes a busy node pause briefly between iterations, so that each iteration handles a larger
     /// batch of input.
     private var pace = TurnPace()
+    var profile = TurnProfile()
     /// The id of the last accepted connection. These ids are odd, and those of dialled connections
     /// are even.
     var lastAccepted: UInt64 = 1
@@ -300,9 +301,14 @@ final class NodeShell {
             beginLookUps()
             let isInterrupted = try wait(into: &ready)
             let turnStart = SystemClock.instant()
+            profile.beginTurn(at: turnStart, processorTime: ProcessorClock.ofThisThread)
             if isInterrupted { receiveMessages() }
             try runTurn(ready)
-            vitals.longestTurn = max(vitals.longestTurn, SystemClock.instant() - turnStart)
+            let turnEnd = SystemClock.instant()
+            vitals.longestTurn = max(vitals.longestTurn, turnEnd - turnStart)
+            if let slow = profile.endTurn(at: turnEnd, processorTime: ProcessorClock.ofThisThread) {
+                printer.print(slow)
+            }
         }
         flushAll()
         printer.print(ShellObservation.stopped)
@@ -420,12 +426,15 @@ final class NodeShell {
         sampleIfDue(at: SystemClock.instant())
         var now = SystemClock.now()
         if let deadline, deadline <= now.monotonic {
+            beginStep(.timers, at: now.monotonic)
             node.timeDidAdvance(to: now, into: &directives)
             now = SystemClock.now()
         }
         if let again = acceptsAgainAt, again <= now.monotonic { acceptAgain() }
         if let due = printer.nextDeadline, due <= now.monotonic { printer.timeDidAdvance(to: now) }
+        beginStep(.batches, at: now.monotonic)
         node.endTurn(at: now, into: &directives)
+        beginStep(.output, at: SystemClock.instant())
         perform()
         closeDrained(at: now.monotonic)
         wakeRested(at: now.monotonic)
@@ -495,7 +504,9 @@ final class NodeShell {
     /// Passes an event to the node. The clock is read after the event has been read: if the process
     /// was paused in between, an old time could otherwise let the node answer a new request
     /// although it should be fenced.
-    func handle(_ event: NodeEvent) {
+    ///
+    /// - Parameter activity: what the event counts as, if the caller knows better than the event.
+    func handle(_ event: NodeEvent, as activity: TurnProfile.Activity? = nil) {
         switch event {
         case .clientReceived(let connection, let bytes),
             .overdueClientReceived(let connection, let bytes):
@@ -504,6 +515,8 @@ final class NodeShell {
         case .peerReceived(_, let bytes): pace.recordRead(bytes: bytes.count)
         default: break
         }
-        node.handle(event, at: SystemClock.now(), into: &directives)
+        let now = SystemClock.now()
+        beginStep(activity ?? TurnProfile.Activity(handling: event), at: now.monotonic)
+        node.handle(event, at: now, into: &directives)
     }
 }

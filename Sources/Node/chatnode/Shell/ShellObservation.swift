@@ -44,6 +44,9 @@ public enum ShellObservation: Loggable, Sendable {
     case keysUnread(issuer: String, reason: String)
     /// An issuer did not exchange the authorization code of an OpenID Connect log-in for a token.
     case codeUnexchanged(issuer: String, reason: String)
+    /// An iteration of the event loop took this much CPU time. `doing` has only fixed words, routes
+    /// and numbers, and nothing that a client has sent.
+    case slowTurn(milliseconds: Int64, doing: String)
     /// The process ends at once.
     case halted(reason: String)
     /// The process starts this program again.
@@ -144,6 +147,12 @@ public enum ShellObservation: Loggable, Sendable {
                 "node.failed_hashing",
                 "cannot hash a password; libcrypt lacks the memory or the method: \(reason)",
                 .reason(reason)
+            ).oncePerMinute
+        case .slowTurn(let milliseconds, let doing):
+            .warn(
+                "node.detected_slow_iteration",
+                "an iteration of the event loop took \(milliseconds) ms of CPU time: \(doing)",
+                .milliseconds(milliseconds), .reason(doing)
             ).oncePerMinute
         case .halted(let reason): .error("node.halted", "halting: \(reason)", .reason(reason))
         case .restarting: .info("node.restarting", "starting again")

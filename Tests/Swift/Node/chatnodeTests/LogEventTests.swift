@@ -171,7 +171,7 @@ struct LogEventTests {
     private static let shell: [ShellObservation] = [
         .startFailed(reason: "x"), .descriptorsLimited(to: 1, needed: 2, connections: 1),
         .configurationRead(path: "n7.json5", nodesCount: 4, processors: 4),
-        .descriptorsFound(limit: 200, clients: 100),
+        .descriptorsFound(limit: 200, clients: 100), .slowTurn(milliseconds: 60, doing: "x"),
         .connectionRefused(.client, limit: 200),
         .acceptFailed(SystemCallFailure("accept4", code: 24)),
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
@@ -238,7 +238,8 @@ struct LogEventTests {
                 "gateway.impossible_change", "gateway.rejected_new_user",
                 "history.dropped_index", "history.failed_cold_read", "history.failed_read",
                 "history.postponed_run",
-                "hooks.failed", "membership.failed_change", "node.failed_accept",
+                "hooks.failed", "membership.failed_change", "node.detected_slow_iteration",
+                "node.failed_accept",
                 "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
                 "node.failed_lookup",
@@ -382,6 +383,7 @@ struct LogEventTests {
         node.awaited_upgrade warn format
         node.detected_clock_offset error ms
         node.detected_hang error ms
+        node.detected_slow_iteration warn ms reason
         node.doubted_secret warn reason
         node.dropped_log_lines error count
         node.ended_hang info ms
