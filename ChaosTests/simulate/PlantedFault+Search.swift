@@ -333,6 +333,8 @@ extension PlantedFault {
             )
         case .voidedSocketsStayOpen:
             (.plan("going_back"), "VoidTokensAreRefused", "token void closes all sockets")
+        case .lossKeepsTokens:
+            (.plan("declared_losses"), "LossRevivesNoToken", "a declared loss ends all tokens")
         case .endedGroupAnswersRead:
             (.plan("splits"), "EndedGroupsRefuse", "a group answers no read after its end")
         case .successorBegunTwice:
@@ -443,6 +445,7 @@ extension PlantedFault {
             )
         case .leaverStaysListed:
             (.plan("everything"), Self.invariant, "a user lists only chats as a member")
+        case .textTraps: (.plan("checks"), Self.invariant, "no command traps when it is applied")
         case .onlyReplicasReport:
             (
                 .plan("wiped_group"), "OperatorIsTold",

@@ -85,6 +85,9 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case chatsNotReconciled
     /// Sockets stay open after `token void` has made their tokens invalid.
     case voidedSocketsStayOpen
+    /// A restore or a recovery keeps the token epoch, so a token whose revocation it has lost works
+    /// again.
+    case lossKeepsTokens
     case backupLacksNewestRun
     /// A backup replaces an older one although it does not continue that backup's history.
     case otherTimelineOverwritten
@@ -320,6 +323,12 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case settledChatStaysPending
     /// A chat stays in the chat list of a user who has left it.
     case leaverStaysListed
+
+    // MARK: An entry that traps
+
+    /// Applying a message traps if its text contains "accept 1", which the simulator's plan
+    /// `checks` sends too.
+    case textTraps
 
     // MARK: Reports to operators
 

@@ -71,6 +71,7 @@ enum HelpTopics {
             [
                 ("key create", ["shop --may read,write"]),
                 ("key list", [""]),
+                ("key confirm", ["shop"]),
                 ("key revoke", ["shop"]),
                 ("token issue", ["anna --device monitor"]),
                 ("user create", ["anna --display-name 'Anna Berg'"]),
@@ -131,6 +132,7 @@ enum HelpTopics {
                 ("erasures apply", ["erasures.jsonl --accept-loss"]),
                 ("group recover", ["g100 --accept-loss"]),
                 ("storage scrub", ["n2"]),
+                ("log dump", ["state/n1 --group g100 --from 2"]),
             ]
         ),
         (

@@ -38,6 +38,7 @@ public struct Diagnosis {
         switch code {
         case .nodeSilent: survey.silent.map(silent)
         case .groupLost: lost
+        case .groupHalted: groups.compactMap(halted)
         case .groupLeaderless: leaderless
         case .badlyPlaced, .singlePoint: placements(code)
         case .replicaBehind: behind
@@ -68,6 +69,7 @@ public struct Diagnosis {
         case .pushFailing, .mailFailing, .checkFailing: failingServices(code)
         case .bucketFailing: bucketFailures
         case .purgeWaits: waitingPurges
+        case .keySuspended: suspendedKeys
         case .diskSlow, .linkSlow: slowNodes(code)
         case .nodeOverloaded: overloads
         case .nodeFenced, .diskFullSoon, .memoryFullSoon, .clockOff, .certificateEnds,
@@ -297,6 +299,19 @@ public struct Diagnosis {
         }
     }
 
+    /// The problem of a group with halted replicas. It replaces `groupLeaderless`, whose advice
+    /// would not help.
+    private func halted(_ group: GroupSummary) -> Problem? {
+        guard let index = group.replicas.compactMap(\.haltedAt).min() else { return nil }
+        let nodes: [NodeID] = group.replicas.filter { $0.haltedAt != nil }.map(\.node).sorted()
+        var found = problem(
+            .groupHalted,
+            "\(group.group) is halted at index \(index.digits) on \(Self.names(nodes))", on: nil,
+            seconds: age(.groupLeaderless, in: [group.group]))
+        if group.leader == nil { found.means = consequence(of: [group]) + " Nothing is lost." }
+        return found
+    }
+
     /// The problems of groups that depend on one node, host or zone. There is one problem for each
     /// cause, which names the groups.
     private func placements(_ code: ProblemCode) -> [Problem] {
@@ -311,7 +326,7 @@ public struct Diagnosis {
     }
 
     private var leaderless: [Problem] {
-        let stopped = groups.filter { $0.leader == nil && !isLost($0) }
+        let stopped = groups.filter { $0.leader == nil && !isLost($0) && halted($0) == nil }
         guard !stopped.isEmpty else { return [] }
         let ids = stopped.map(\.group)
         // If all voters of a group are silent, none reports since when it has had no leader. The
@@ -497,6 +512,16 @@ public struct Diagnosis {
         Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
 
+    /// One problem for all bots. Each symptom has the name of one.
+    private var suspendedKeys: [Problem] {
+        let bots: [String] = Set(seen(.keySuspended).map(\.detail)).sorted()
+        guard !bots.isEmpty else { return [] }
+        let rest: Int = bots.count - Self.namesMaximum
+        let names: String = bots.prefix(Self.namesMaximum).joined(separator: ", ")
+        let more: String = rest > 0 ? " and \(rest) more" : ""
+        return [problem(.keySuspended, "server keys of \(names)\(more) are suspended")]
+    }
+
     /// How long the symptom has lasted. The longest report counts, because a node that has just
     /// started has seen only its end.
     private func age(
@@ -535,7 +560,8 @@ extension ProblemCode {
     fileprivate var command: String? {
         switch self {
         case .replicaDamaged, .nodeNotReady: "clusterctl events --level warn"
-        case .groupLost, .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing:
+        case .groupLost, .groupHalted, .groupLeaderless, .nodeFenced, .replicaBehind,
+            .votersMissing:
             "clusterctl groups"
         case .nodeSilent, .badlyPlaced, .singlePoint: "clusterctl status"
         case .replicasDiffer: "clusterctl groups --digests"
@@ -548,6 +574,7 @@ extension ProblemCode {
         case .restartBlocked: "clusterctl config check FILE"
         case .diskSlow, .nodeOverloaded, .memoryFullSoon, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
+        case .keySuspended: "clusterctl key list"
         case .versionsMixed, .upgradeUnfinished, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:
             "clusterctl events --level warn"

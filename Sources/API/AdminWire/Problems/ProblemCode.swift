@@ -2,6 +2,7 @@
 public enum ProblemCode: String, CaseIterable, Sendable {
     case nodeSilent = "node_silent"
     case groupLost = "group_lost"
+    case groupHalted = "group_halted"
     case groupLeaderless = "group_leaderless"
     case nodeFenced = "node_fenced"
     case replicaDamaged = "replica_damaged"
@@ -33,6 +34,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case bucketFailing = "bucket_failing"
     case checkFailing = "check_failing"
     case clientsRefused = "clients_refused"
+    case keySuspended = "key_suspended"
     case hookParked = "hook_parked"
     case pushFailing = "push_failing"
     case mailFailing = "mail_failing"
@@ -55,14 +57,15 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     public var severity: Severity {
         switch self {
         case .nodeSilent, .groupLeaderless, .nodeFenced, .replicaDamaged, .replicasDiffer,
-            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost:
+            .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost,
+            .groupHalted:
             .critical
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow, .nodeOverloaded,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
             .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing,
-            .upgradeUnfinished:
+            .upgradeUnfinished, .keySuspended:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
@@ -76,7 +79,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
             .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
-            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept:
+            .otherCluster, .badlyPlaced, .singlePoint, .mailFailing, .checkFailing, .historyKept,
+            .groupHalted, .keySuspended:
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
@@ -99,6 +103,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A group depends on one node, host or zone, although another choice of voters would avoid that."
         case .singlePoint:
             "A group or the clients depend on one node, host or zone although the cluster has several, and no other choice of voters would help. It also appears if pods in Kubernetes do not know their zones."
+        case .groupHalted:
+            "A node was started with `--halt`, because an entry of a group crashes it."
         case .groupLeaderless: "A group has had no leader for 2 s."
         case .nodeFenced: "A node cannot confirm its registration."
         case .replicaDamaged:
@@ -160,6 +166,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
         case .mailFailing:
             "The mail server is out of reach, or has refused a node's last mail in the last hour."
+        case .keySuspended:
+            "A restore or a recovery has suspended a server key, because it may have lost the key's revocation."
         case .purgeWaits:
             "A group's time has jumped by over a day, because most clocks did or the group got no commands for that long."
         case .nodeNotice:
@@ -178,6 +186,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .badlyPlaced: "If that node, host or zone fails, the groups lose their majority."
         case .singlePoint:
             "If that node, host or zone fails, the groups lose their majority, or no node serves clients."
+        case .groupHalted:
+            "The halted replicas take no part in their group. They have lost nothing."
         case .groupLeaderless: "The group takes no writes and answers no reads."
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:
@@ -230,6 +240,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .pushFailing: "Its notifications are late, and those that it rejects are lost."
         case .mailFailing:
             "Users get their codes and notices late, and never those that it rejects."
+        case .keySuspended:
+            "The key is refused, so the app's server or the bot that uses it does not work."
         case .purgeWaits: "Expired messages are hidden, but stay on the disks and in backups."
         case .nodeNotice:
             "The cluster works, but perhaps not as you expect. A node that waits serves no clients."
@@ -252,6 +264,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .badlyPlaced:
             "Remove the obstacle that the message names. The controller then moves the voters by itself."
         case .singlePoint: "Do what the message says, or accept the risk."
+        case .groupHalted:
+            "Start the nodes with a corrected program and without `--halt`. If that takes too long,"
+                + " `clusterctl group recover` gives up the entry and all later ones. For g0, add"
+                + " `--recover-coordination` on one node instead."
         case .groupLeaderless:
             "Start a majority of its voters. If their disks are lost, use `clusterctl group"
                 + " recover`."
@@ -323,6 +339,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .mailFailing:
             "Check the section `mail`, its secret and the node's firewall."
                 + " Then try `clusterctl mail test`."
+        case .keySuspended:
+            "Run `clusterctl key confirm` for each key that is in use, and `clusterctl key revoke`"
+                + " for the others."
         case .purgeWaits:
             "If the clocks are wrong, set them right. Otherwise run `clusterctl storage purge"
                 + " --accept-time`."

@@ -186,6 +186,10 @@ extension Feature {
     /// Every election begins a timeline, in which ids and zxids jump ahead, and groups check the
     /// positions in cursors. Before, a return to copies of the disks gave the same numbers again.
     @inlinable public static var electionTimelines: Self { Self(since: .eighth) }
+    /// A restore or a recovery of a membership group ends its tokens and suspends its server keys,
+    /// and a chat that an account gets back is a chat request. Before, the loss revived credentials
+    /// whose revocation it lost, and such a chat counted as accepted.
+    @inlinable public static var endedCredentials: Self { Self(since: .eighth) }
     /// The digest that clients see covers only an entry's header. Before, it covered the text too,
     /// so it confirmed a guess at a deleted text.
     @inlinable public static var headerDigests: Self { Self(since: .eighth) }
@@ -196,7 +200,8 @@ extension Feature {
     /// they may see the user's presence. Before, `offline` and delivery receipts told them.
     @inlinable public static var presenceInRequests: Self { Self(since: .eighth) }
     /// A profile by id goes only to users who have something to do with its owner. Before, any user
-    /// got it, unless the cluster confined users to their chats.
+    /// got it, unless the cluster confined users to their chats. Also, only an admin inherits a
+    /// channel. Before, any member could, and then saw all others.
     @inlinable public static var privateProfiles: Self { Self(since: .eighth) }
     /// The reply to a command about a chat's roles, bans or settings says whether it has changed
     /// anything. Before, it did not, so the audit log recorded every such command as done.

@@ -12,14 +12,15 @@ struct HelpTests {
         "user", "user import", "token", "token void", "push", "push test", "mail", "mail test",
         "token issue", "config", "config check", "config show", "secrets", "secrets create",
         "znode", "znode ls", "znode get", "znode stat", "znode watch", "sessions",
-        "key", "key create", "key list", "key revoke", "reports", "reports close", "audit",
+        "key", "key create", "key list", "key confirm", "key revoke", "reports", "reports close",
+        "audit",
         "erasures", "erasures export", "erasures apply", "chat delete",
 
         "ring", "ring owner", "placement", "cluster create", "cluster init",
         "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
         "node list", "node remove", "user list", "user devices", "import", "settings", "upgrade",
-        "set", "bundle", "bucket", "bucket on", "bucket off", "bucket check",
+        "set", "bundle", "bucket", "bucket on", "bucket off", "bucket check", "log", "log dump",
     ]
 
     @Test("every level has help that fits a terminal", arguments: levels)
