@@ -5,22 +5,20 @@ internal import ChatTypes
 /// of `MachineRules`.
 public enum MembershipBounds {
     /// The length of an account's name. A longer one is refused with `invalid_field`.
-    static let nameBytesMaximum = 64
-    public static let displayNameBytesMaximum = 256
+    static let nameBytesMaximum = AccountBounds.nameBytesMaximum
+    public static let displayNameBytesMaximum = AccountBounds.displayNameBytesMaximum
     public static let emailBytesMaximum = EmailAddress.bytesMaximum
-    static let aboutBytesMaximum = 1_024
+    static let aboutBytesMaximum = AccountBounds.aboutBytesMaximum
     /// The emoji of a user's status. The next limit is for the status's text.
-    static let emojiBytesMaximum = 64
-    static let statusBytesMaximum = 256
+    static let emojiBytesMaximum = AccountBounds.emojiBytesMaximum
+    static let statusBytesMaximum = AccountBounds.statusBytesMaximum
     /// Crypt(3) strings have less than 400 bytes for every method of libcrypt.
     public static let passwordHashBytesMaximum = 512
     public static let deviceLabelBytesMaximum = 256
     /// The length of a client's name, and of its version.
     static let clientBytesMaximum = 64
-    static let pushProviderBytesMaximum = 64
-    /// APNs tokens have up to 200 digits, and those of FCM a few hundred characters. A Web Push
-    /// subscription has an address of any length, and two keys.
-    static let pushTokenBytesMaximum = 4_096
+    static let pushProviderBytesMaximum = AccountBounds.pushProviderBytesMaximum
+    static let pushTokenBytesMaximum = AccountBounds.pushTokenBytesMaximum
     /// The limit of a push token before format 3.
     static let earlierPushTokenBytesMaximum = 1_024
     /// How long a refresh token is valid, see `GatewaySettings.refreshLifetime`.

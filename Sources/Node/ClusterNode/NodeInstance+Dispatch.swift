@@ -172,6 +172,7 @@ extension NodeInstance {
             reconciler.call { [groups = replicas.groups] in
                 $0.trials.end(with: gain, keeping: groups)
             }
+        case (.digests, let result): digestsEnded(with: result)
         case (.gathering, .restored(let outcome as GatheringWork.Outcome)):
             // A worker has decoded the nodes' answers to an operator's request.
             gatheringDecoded(outcome, at: moment)
