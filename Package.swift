@@ -262,7 +262,8 @@ let modules: [Module] = [
         name: "Backup", subject: .tools, kind: .pure,
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
-            "Controller", "MessageWire", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
+            "Controller", "MessageWire", "ZooKeeperWire", "Raft", "LogStorage", "AdminWire", "Base",
+            "Settings",
         ], testUses: ["CrossGroup", "MembershipWire", "ChatTypes"]),
     Module(
         name: "ChatExports", subject: .tools, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],

@@ -98,7 +98,7 @@ extension PlantedFault {
         case .repeatAppendedAgain:
             (.plan("leader_kills"), "NoDuplicate", "a retried message is stored once")
         case .backupLacksNewestRun:
-            (.plan("going_back"), "WorkCompletes", "a backup has all history files")
+            (.plan("going_back"), "BackupsOpen", "a backup has all history files")
         case .joinNotListed:
             (.plan("everything"), "ListsAreWhole", "a chat list has all chats of its user")
         case .partOffsetIgnored:

@@ -53,6 +53,8 @@ public struct VirtualDisk: Sendable {
 
     public var usedBytes: Int { names.values.reduce(0) { $0 + (files[$1]?.byteCount ?? 0) } }
 
+    func has(_ name: FileName) -> Bool { names[name] != nil }
+
     /// The size of a file; 0 if it does not exist.
     public func byteCount(of name: FileName) -> Int {
         names[name].flatMap { files[$0]?.byteCount } ?? 0

@@ -93,10 +93,11 @@ struct AdminEndpoints {
         allNodes.filter { $0.id == roster?.node } + allNodes.filter { $0.id != roster?.node }
     }
 
-    /// The same nodes with a timeout of at most `limit`.
-    func limited(to limit: Duration) -> AdminEndpoints {
+    /// The same nodes with the timeout for a single node, or `limit` if that is shorter.
+    func limited(to limit: Duration?) -> AdminEndpoints {
         var endpoints = self
-        endpoints.timeout = min(timeout ?? Self.nodeTimeout, limit)
+        let usual: Duration = timeout ?? Self.nodeTimeout
+        endpoints.timeout = min(usual, limit ?? usual)
         return endpoints
     }
 

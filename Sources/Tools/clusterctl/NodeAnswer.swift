@@ -57,22 +57,7 @@ struct NodeAnswer {
         alsoWith status: Int? = nil, _ decode: (Bytes) throws(AdminFailure) -> Value
     ) throws(AdminCallFailure) -> Value {
         let response = try outcome.get()
-        let refusal: AdminError
-        do throws(AdminFailure) {
-            if (200...299).contains(response.status) || response.status == status {
-                return try decode(response.body)
-            }
-            refusal = try AdminError.decode(response.body)
-        } catch {
-            let what = "unreadable response with status \(response.status): \(error)"
-            throw .unreadable("\(what). Is this the cluster's admin port?")
-        }
-        // An admin port answers an unknown path with "not_found", and a client port with
-        // "unknown_op".
-        guard response.status != 404 || refusal.code != "unknown_op" else {
-            throw .unreadable(
-                "this is a node's client port, not its admin port: see adminPort in its file")
-        }
-        throw .refused(status: response.status, refusal)
+        return try AdminCallFailure.read(
+            status: response.status, body: response.body, alsoWith: status, decode)
     }
 }

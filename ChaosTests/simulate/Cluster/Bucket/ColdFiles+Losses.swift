@@ -51,41 +51,27 @@ extension ColdFiles {
 
     /// Makes a backup and checks *BackupsOpen*: the nodes must supply all cold parts, even those of
     /// a file that is deleted after the state was captured.
-    private mutating func backUp(deleting file: Int) throws(Violation) -> SimulatedBackup {
-        var backup = try rewinding { rewind throws(Violation) in
-            for step in [BackupRequest.Step.begin, .captureMessages, .keep] {
-                try rewind.askAll(step)
-            }
-            return try rewind.backUp(isHeld: true)
+    private mutating func backUp(deleting file: Int) throws(Violation) -> SavedBackup {
+        try settle()
+        _ = try backUp(attempts: 10)
+        // A fault of the bucket could lead to a second capture, which would lack the file.
+        let faults = cluster.bucket.faults
+        setBucketFaults([])
+        defer { cluster.bucket.faults = faults }
+        try settle()
+        var (isCaptured, isDeleted) = (false, false)
+        let backup = try backUp { caller, step in
+            if step == .captureAccounts { isCaptured = true }
+            guard step == nil, isCaptured, !isDeleted else { return }
+            isDeleted = true
+            try caller.delete(file)
+            caller.pass(seconds: 2)
         }
-        try delete(file)
-        pass(seconds: 2)
-        for group in backup.manifest.groups {
-            for part in group.parts where backup.files[part.file] == nil {
-                backup.files[part.file] = try fetch(part, of: group.id)
-                cluster.count(.coldPartsBackedUp)
-            }
+        guard backup.manifest.parts.contains(where: { $0.attachment == files[file].id }) else {
+            throw Violation("BackupsOpen", "the backup lacks \(files[file].id.text)")
         }
-        try rewinding { rewind throws(Violation) in try rewind.askAll(.end) }
+        cluster.tally.count(.coldPartsBackedUp, backup.cut.coldParts.count)
         return backup
-    }
-
-    /// Fetches a cold part for a backup. Nodes pass on whatever the bucket returns, so this checks
-    /// the hash and retries, as `clusterctl` does.
-    private mutating func fetch(_ part: AttachmentPart, of group: ReplicaGroupID) throws(Violation)
-        -> Bytes
-    {
-        let step = BackupRequest(.run(part.file.text, offset: 0), of: Rewind.backupNumber)
-        var bytes = Bytes()
-        cluster.tally.count("BackupsOpen")
-        try wait(seconds: 10) { caller in
-            let node = caller.leader(of: group) ?? 0
-            let response = caller.attempt([(Request(AdminRoutes.backup(step)), node)])[0]
-            bytes = response?.body ?? Bytes()
-            return response?.status == 200 && part.matches(bytes)
-                ? nil : Violation("BackupsOpen", "\(part.file) gets \(bytes.text ?? "")")
-        }
-        return bytes
     }
 
     /// Runs a restored copy of the cluster, and then goes on with the original. The two share only
@@ -107,7 +93,7 @@ extension ColdFiles {
         self = original
     }
 
-    private mutating func runCopy(of backup: SimulatedBackup, into target: String?)
+    private mutating func runCopy(of backup: SavedBackup, into target: String?)
         throws(Violation)
     {
         cluster.recordLine("the restored cluster starts")
@@ -115,9 +101,17 @@ extension ColdFiles {
         cluster.bucketWatch = BucketWatch(identity: .restored)
         address = target ?? address
         for node in cluster.nodes.indices {
-            let (disk, coldParts) = try backup.restore(cluster.plans[node], into: target)
-            cluster.nodes[node].disk = disk
-            for part in coldParts { prefix.objects[part.objectKey] = backup.files[part.file] }
+            cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node], files: target)
+        }
+        if let target {
+            // Each machine runs its own restore, so the prefix is filled more than once.
+            for _ in 0..<2 {
+                try expecting("BackupsOpen") {
+                    try backup.fill(target) {
+                        $0.map { cluster.bucket.perform($0, for: .restored) }
+                    }
+                }
+            }
         }
         // A second cluster from the same restore may have claimed the prefix first.
         let isOwner = target != nil && random.chance(0.7)

@@ -135,7 +135,7 @@ extension Rewind {
     }
 
     mutating func checkBackups(
-        continuing earlier: SimulatedBackup?, not other: SimulatedBackup
+        continuing earlier: SavedBackup?, not other: SavedBackup
     ) throws(Violation) {
         let backup = try backUp()
         cluster.tally.count("BackupsKeepTheirHistory")

@@ -34,7 +34,7 @@ extension Rewind {
         let (saved, monday) = (messages, try backUp())
         let fork: UInt64 = monday.manifest.messageGroups[0].flush.number
         try write(untilFlush: fork + UInt64(2 + random.below(10)))
-        let tuesday: SimulatedBackup = try backUp()
+        let tuesday: SavedBackup = try backUp()
         let abandoned: [RunName] = tuesday.manifest.runs.map(\.name).filter {
             $0.last.number > fork
         }
@@ -74,17 +74,16 @@ extension Rewind {
 
     /// Restores the backup without one history file, as `restore --accept-loss` does. Returns a
     /// backup that has the lost flushes, and their numbers.
-    private mutating func restoreWithLoss(_ backup: SimulatedBackup) throws(Violation)
-        -> (SimulatedBackup, ClosedRange<UInt64>)
+    private mutating func restoreWithLoss(_ backup: SavedBackup) throws(Violation)
+        -> (SavedBackup, ClosedRange<UInt64>)
     {
         // Loses one of the newest files, because Tuesday's backup may have merged these into a
         // larger one.
         let lost: RunName = random.choice(of: Array(backup.manifest.runs.suffix(2))).name
         cluster.recordLine("the restore lacks \(lost)")
-        let manifest: BackupManifest = backup.manifest.without([lost.file])
-        try putBack(
-            SimulatedBackup(
-                manifest: manifest, states: backup.states, files: backup.files, tree: backup.tree))
+        var rest: SavedBackup = backup
+        rest.manifest = backup.manifest.without([lost.file])
+        try putBack(rest)
         try startWithLoss()
         return (backup, lost.flushes)
     }
@@ -92,14 +91,14 @@ extension Rewind {
     /// Restores the backup, writes on, and makes a new backup. Then deletes each history file that
     /// has the last flush number of `abandoned`. No file is then left whose stamp would show that
     /// `abandoned` belongs to another history.
-    private mutating func loseRun(afterRestoring backup: SimulatedBackup, in abandoned: RunName)
-        throws(Violation) -> (SimulatedBackup, ClosedRange<UInt64>)
+    private mutating func loseRun(afterRestoring backup: SavedBackup, in abandoned: RunName)
+        throws(Violation) -> (SavedBackup, ClosedRange<UInt64>)
     {
         try putBack(backup)
         try startWithLoss()
         let flush: UInt64 = abandoned.last.number
         try write(untilFlush: flush + UInt64(1 + random.below(4)))
-        let wednesday: SimulatedBackup = try backUp()
+        let wednesday: SavedBackup = try backUp()
         let saved: UInt64 = wednesday.manifest.messageGroups[0].flush.number
         var lost: ClosedRange<UInt64> = flush...flush
         stop(Array(cluster.nodes.indices))
@@ -127,8 +126,7 @@ extension Rewind {
 
     /// Supplies these history files to one node, before or after the cluster has used their flush
     /// numbers again. A node may restart in between, and the node with the files restarts at last.
-    private mutating func supply(_ runs: [RunName], from backup: SimulatedBackup) throws(Violation)
-    {
+    private mutating func supply(_ runs: [RunName], from backup: SavedBackup) throws(Violation) {
         let end: UInt64 = (runs.map(\.last.number).max() ?? 0) + UInt64(1 + random.below(8))
         if random.chance(0.5) { try write(untilFlush: end) }
         let node: Int = put(runs, from: backup)
@@ -142,11 +140,11 @@ extension Rewind {
 
     /// Puts the history files into the data directory of one voter, and returns that node.
     @discardableResult
-    private mutating func put(_ runs: [RunName], from backup: SimulatedBackup) -> Int {
+    private mutating func put(_ runs: [RunName], from backup: SavedBackup) -> Int {
         let node: Int = random.choice(of: cluster.members)
         for run in runs where cluster.nodes[node].disk.byteCount(of: run.file) == 0 {
             cluster.recordLine("the operator puts \(run) on n\(node + 1)")
-            cluster.nodes[node].disk.save(backup.files[run.file] ?? Bytes(), as: run.file)
+            cluster.nodes[node].disk.save(backup[run.file] ?? Bytes(), as: run.file)
         }
         return node
     }

@@ -38,6 +38,8 @@ public struct AdminRoute<Input: AdminInput, Answer>: Sendable {
 /// A request whose successful response has an `Answer` as its body.
 public struct AdminCall<Answer>: Hashable, Sendable {
     public let request: AdminRequest
+
+    public init(request: AdminRequest) { self.request = request }
 }
 
 /// A request to a node's admin port, as HTTP carries it.

@@ -81,9 +81,7 @@ struct GroupUpload {
         guard let folder = source?.backup.files, let file = files[name] else {
             throw .bad("\(node.id) asks for \"\(name)\", which \(group) lacks")
         }
-        return try folder.access {
-            try OpenFile(folder.data.path(of: file.text), .read).read(range)
-        }
+        return try folder.access { try folder.disk.read(file, range) }
     }
 
     private func ask(_ step: RebuildRequest.Step) throws(ControlFailure) -> RebuildProgress {

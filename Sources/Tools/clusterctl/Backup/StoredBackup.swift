@@ -30,7 +30,7 @@ struct StoredBackup {
         guard var address = try BucketAddress(place) else {
             // The cluster's name is only needed to check history files. It is in the manifest, so
             // read that first without a name.
-            guard let manifest = try BackupFolder(place, cluster: "").manifest() else {
+            guard let manifest = try translating(BackupFolder(place, cluster: "").manifest) else {
                 throw .bad(
                     "\(place) has no complete backup: the file \(BackupManifest.file) is missing")
             }
@@ -94,7 +94,7 @@ struct StoredBackup {
     func intactCopies(of parts: [AttachmentPart]) throws(ControlFailure) -> [AttachmentPart: Bytes]
     {
         let keys = parts.compactMap { remote?.series.key(of: $0.file.text) }
-        let found = try remote?.bucket.readParts(keys) ?? parts.map { $0.read(from: files) }
+        let found = try remote?.bucket.readParts(keys) ?? parts.map { $0.read(from: files.disk) }
         var copies: [AttachmentPart: Bytes] = [:]
         for case (let part, let bytes?) in zip(parts, found) where part.matches(bytes) {
             copies[part] = bytes
@@ -108,7 +108,7 @@ struct StoredBackup {
         _ runs: [Run], _ parts: [AttachmentPart], _ console: inout some Console
     ) throws(ControlFailure) -> Set<FileName> {
         try download(runs.map(BackupFile.init) + parts.map(BackupFile.init))
-        let flaws = try files.flaws(of: runs, parts)
+        let flaws = try translating { try files.flaws(of: runs, parts) }
         for sentence in flaws.values.sorted() { console.writeError(sentence) }
         return Set(flaws.keys)
     }

@@ -201,7 +201,7 @@ final class Bucket: ObjectStore {
     private func answers(
         within limit: Duration = .seconds(1)
     ) throws(ControlFailure) -> [(id: HTTPTransfer.ID, body: [UInt8]?)] {
-        try lease?.renewIfDue()
+        try translating { try lease?.renewIfDue() }
         var answers: [(id: HTTPTransfer.ID, body: [UInt8]?)] = []
         for finished in client.wait(until: SystemClock.instant() + limit) {
             switch finished.result {

@@ -56,7 +56,7 @@ final class BucketTarget: BackupTarget {
 
     func advance() throws(ControlFailure) { try bucket.advanceUploads() }
 
-    func removeLeftovers() throws(ControlFailure) { try files.removeLeftovers(beside: nil) }
+    func removeLeftovers() throws { try files.removeLeftovers(beside: nil) }
 
     func has(_ run: Run) -> Bool { writer.has(BackupFile(run)) }
 
@@ -84,16 +84,15 @@ final class BucketTarget: BackupTarget {
         try bucket.probe(writer.oldestReusedKeys(of: manifest))
         // The lease is the nodes' confirmation that no other backup has begun. From here on, each
         // step checks the lease itself, and cleans up if another backup has begun.
-        guard let lease = bucket.lease else { unreachable("a backup without a capture") }
-        lease.endsWhenSuperseded = false
+        bucket.lease?.endsWhenSuperseded = false
         let name = try bucket.address.access {
-            try writer.publish(manifest, standing: lease.renew)
+            try writer.publish(manifest, standing: standing)
         }
         key = writer.series.key(ofManifest: name)
         guard let keptCount else { return }
         do throws(ControlFailure) {
             try bucket.address.access {
-                try pruning.prune(writer, keeping: keptCount, standing: lease.renew)
+                try pruning.prune(writer, keeping: keptCount, standing: standing)
             }
         } catch {
             pruningFailure = .bad(
@@ -101,6 +100,8 @@ final class BucketTarget: BackupTarget {
                     + " completely: \(error.message)")
         }
     }
+
+    private func standing() throws -> BackupStanding { try bucket.lease?.renew() ?? .unknown }
 
     var warnings: [String] {
         let expiry = bucket.expiry.map {

@@ -1,4 +1,4 @@
-import AdminWire
+import Backup
 import Base
 import Configuration
 import HistoryStorage
@@ -30,9 +30,6 @@ struct BackupCommand: Command {
             series, new_series, sent_files, sent_bytes, deleted_backups, deleted_files, other_series}.
             """)
 
-    /// How long the nodes get to confirm the attempt, so that one that hangs causes little delay.
-    private static let attemptTimeout: Duration = .seconds(2)
-
     /// `run` checks them only after it has told the cluster of the attempt. A timer with a mistyped
     /// address must lead to `backup_old` like any other job that never succeeds.
     private let arguments: CommandArguments
@@ -48,13 +45,13 @@ struct BackupCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
-        // The answers do not matter: the backup itself reports the nodes that fail.
-        let attempt = AdminRoutes.backup(BackupRequest(.attempted, of: 0))
-        _ = try endpoints.limited(to: Self.attemptTimeout).askAll(attempt)
+        try translating { try BackupTransfer.announce(in: LiveBackupEnvironment(endpoints)) }
         let wanted: BackupOptions = try BackupOptions(arguments)
         let cluster = endpoints.configuration.cluster
         guard let address = wanted.address else {
-            let folder = try FolderTarget(wanted.path, cluster: cluster)
+            let folder = try translating {
+                try FolderTarget(LocalFolder(wanted.path), cluster: cluster)
+            }
             try backUp(endpoints, to: folder, wanted, &console).write(options, &console)
             return .good
         }
@@ -75,9 +72,9 @@ struct BackupCommand: Command {
     ) throws(ControlFailure) -> BackupSummary {
         // Keep the target alive, because it holds the lock of its folder.
         defer { withExtendedLifetime(target) {} }
-        var transfer = BackupTransfer(from: endpoints, to: target)
+        var transfer = BackupTransfer(from: LiveBackupEnvironment(endpoints), to: target)
         transfer.acceptsLoss = wanted.acceptsLoss
-        let manifest = try transfer.run()
+        let manifest = try translating { try transfer.run() }
         // These are the history files of which only the earlier backup had an intact copy.
         let rescued = transfer.rescuedRuns.map(\.name.description)
         for name in rescued {
@@ -85,7 +82,8 @@ struct BackupCommand: Command {
                 "no node offers \(name) intact, so the backup keeps the \(target.noun)'s copy. The"
                     + " cluster may be unable to read these messages: see \"clusterctl problems\"")
         }
-        let isRecorded = try Self.recordCompletion(endpoints, &console)
+        let (isRecorded, warning) = try translating { try transfer.recordCompletion() }
+        if let warning { console.writeError(warning) }
 
         let (count, bytes) = (transfer.copiedRuns.count, transfer.copiedRuns.map(\.bytes))
         let total = bytes.reduce(0, +)
@@ -98,33 +96,6 @@ struct BackupCommand: Command {
             ("recorded", .bool(isRecorded)),
         ]
         return summary
-    }
-
-    /// Records the time of this backup in the cluster. The backup is valid even if that fails.
-    private static func recordCompletion(
-        _ endpoints: AdminEndpoints, _ console: inout some Console
-    ) throws(ControlFailure) -> Bool {
-        // Nodes ignore the id of the backup in this step, so 0 will do.
-        let call = AdminRoutes.backup(BackupRequest(.completed, of: 0))
-        var reasons: [String] = []
-        // Begin with the nodes that answer a health check, so that one that hangs causes no delay.
-        let probes = try endpoints.askAll(AdminRoutes.health())
-        for probe in probes.filter(\.isReached) + probes.filter({ !$0.isReached }) {
-            guard let answer = try endpoints.ask(probe.node, call) else { continue }
-            do throws(AdminCallFailure) {
-                _ = try answer.shape(BackupStatus.self)
-                return true
-            } catch {
-                // Nodes of format 2 do not know this step, and have no use for the time.
-                if case .refused(status: 400, _) = error { continue }
-                reasons.append("\(probe.node.id): \(error)")
-            }
-        }
-        guard !reasons.isEmpty else { return false }
-        console.writeError(
-            "the backup is complete, but the cluster has not recorded its time, and may call its"
-                + " last backup too old: " + reasons.joined(separator: "; "))
-        return false
     }
 }
 

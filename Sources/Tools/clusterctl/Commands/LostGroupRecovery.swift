@@ -129,7 +129,7 @@ struct LostGroupRecovery {
         }
         let saved = try folder.access { try manifest.group(group, with: row.partitions) }
         try backup.fetch([saved.state])
-        let cut = try folder.open(saved, of: manifest)
+        let cut = try translating { try folder.open(saved, of: manifest) }
         let damaged = try backup.check(saved.runs, saved.parts, &console)
         guard damaged.isEmpty || skipsDamaged else {
             throw .bad("use another copy of the backup, or give these files up with --skip-damaged")

@@ -32,7 +32,6 @@ struct RestoreCommand: Command {
             --files also {files, cold_parts}.
             """)
 
-    private static let pieceBytes = 1 << 20
     /// How many attachment parts from a bucket are in memory at a time.
     private static let batchCount = 128
 
@@ -98,8 +97,13 @@ struct RestoreCommand: Command {
             // Another process may have written into a folder before it was locked.
             try expectEmpty(folders, source)
             do throws(ControlFailure) {
+                let plan = RestorePlan(
+                    of: manifest, on: configuration.descriptions, configured: configuration.groups,
+                    files: files?.description)
+                var disks: [NodeID: any BackupDisk] = [:]
+                for (node, folder) in folders { disks[node] = LocalFolder(folder.path) }
                 try source.access {
-                    try write(manifest, source, configuration, into: folders, as: .init(cut.format))
+                    try source.restore(manifest, by: plan, in: cut.format, into: disks)
                 }
             } catch {
                 let written = folders.values.map(\.path).joined(separator: ", ")
@@ -139,8 +143,8 @@ struct RestoreCommand: Command {
     ) throws(ControlFailure) -> (CutCheck, BackupManifest) {
         let (source, manifest) = (backup.files, backup.manifest)
         try backup.fetch(manifest.states)
-        let cut = try source.open(manifest)
-        try source.checkTree(of: manifest)
+        let cut = try translating { try source.open(manifest) }
+        try translating { try source.checkTree(of: manifest) }
         var target: (prefix: RestoredPrefix, bucket: Bucket)?
         if let files {
             try source.access { try cut.expectFit(ofFiles: "\(files)") }
@@ -203,60 +207,5 @@ struct RestoreCommand: Command {
                 "the cluster is not empty: \(found). Stop all nodes and move their data away."
                     + " Keep it: it has the only copy of what was stored after the backup")
         }
-    }
-
-    /// Writes the nodes' data directories.
-    ///
-    /// A node refuses to start with snapshots and no log. So snapshots come first and logs last,
-    /// and an interrupted restore leaves no node that would serve only some of the backup.
-    private func write(
-        _ manifest: BackupManifest, _ source: BackupFolder, _ configuration: ClusterConfiguration,
-        into folders: SortedMap<NodeID, Folder>, as layout: DataFolder.Layout
-    ) throws {
-        var plan = RestorePlan(
-            of: manifest, on: configuration.descriptions, configured: configuration.groups,
-            files: files?.description)
-        func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
-            let bytes = snapshot.encode()
-            for node in plan.voters(of: snapshot.group) {
-                try folders[node]?.replace(snapshot.name.text, by: bytes)
-            }
-        }
-        for group in manifest.groups {
-            let state = try source.folder.read(group.stateFile.text)
-            try save(try plan.snapshot(of: group, state: state))
-        }
-        var tree: Bytes?
-        if let group = manifest.coordination { tree = try source.folder.read(group.stateFile.text) }
-        try save(try plan.coordinationSnapshot(of: manifest, state: tree))
-        for (node, folder) in folders {
-            let groups = manifest.groups.filter { plan.voters(of: $0.id).contains(node) }
-            let target = DataFolder(folder, layout: layout)
-            // The successors of a split may share a history file.
-            var copied = Set<Run>()
-            for run in groups.flatMap(\.runs) where copied.insert(run).inserted {
-                try Self.copy(BackupFile(run), from: source.data, to: target)
-            }
-            for part in groups.flatMap(plan.localParts) {
-                try Self.copy(BackupFile(part), from: source.data, to: target)
-            }
-        }
-        for folder in folders.values { try DataFolder(folder).synchronize() }
-        for (node, folder) in folders {
-            for (file, bytes) in plan.log(of: node) { try folder.replace(file.text, by: bytes) }
-        }
-    }
-
-    private static func copy(
-        _ file: BackupFile, from source: DataFolder, to target: DataFolder
-    ) throws(SystemCallFailure) {
-        let original = try OpenFile(source.path(of: file.name.text), .read)
-        let folder = try target.createFolder(for: file.name.text)
-        let copy = try OpenFile(folder.path(of: file.name.text), .replace)
-        for offset in stride(from: 0, to: file.bytes, by: pieceBytes) {
-            let piece = try original.read(offset..<min(file.bytes, offset + pieceBytes))
-            try copy.write(piece, at: offset)
-        }
-        try copy.synchronize()
     }
 }

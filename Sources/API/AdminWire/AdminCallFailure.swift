@@ -1,7 +1,7 @@
-import AdminWire
+import Base
 
 /// Why a request to a node failed.
-enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
+public enum AdminCallFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// The request was never sent, so it can be retried or sent to another node.
     case notReached(String)
     /// The node may have received the request and carried it out.
@@ -12,16 +12,18 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
     case unreadable(String)
 
     /// Whether the node counts as down.
-    var isUnreachable: Bool {
+    public var isUnreachable: Bool {
         switch self {
         case .notReached, .noAnswer: true
         case .refused, .unreadable: false
         }
     }
 
+    public var isNotFound: Bool { if case .refused(status: 404, _) = self { true } else { false } }
+
     /// How informative the failure is. Of several nodes' failures, the one with the highest weight
     /// is shown.
-    var weight: Int {
+    public var weight: Int {
         switch self {
         case .notReached: 0
         case .noAnswer: 1
@@ -31,14 +33,14 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
     }
 
     /// Whether the node does not know the request, as one of 0.9 may during the upgrade.
-    var isUnknownPath: Bool {
+    public var isUnknownPath: Bool {
         guard case .refused(status: 404, let error) = self else { return false }
         return error.message == "unknown path"
     }
 
     /// Whether the request has certainly had no effect, and another node may be able to carry it
     /// out.
-    var canTryAnotherNode: Bool {
+    public var canTryAnotherNode: Bool {
         switch self {
         case .notReached: true
         case .refused where isUnknownPath: true
@@ -50,7 +52,7 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         }
     }
 
-    var description: String {
+    public var description: String {
         switch self {
         case .notReached(let reason), .noAnswer(let reason), .unreadable(let reason): reason
         case .refused(_, let error) where error.code == "unauthenticated":
@@ -61,13 +63,29 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         }
     }
 
-    /// The failure that ends a command, with `prefix` before its message.
-    func asControlFailure(_ prefix: String = "") -> ControlFailure {
-        let message = "\(prefix)\(self)"
-        return switch self {
-        case .notReached, .noAnswer: .unreachable(message)
-        case .refused(_, let error): .refused(message, code: error.code)
-        case .unreadable: .bad(message)
+    /// Decodes the body of a successful response, and throws the refusal in any other.
+    ///
+    /// - Parameter accepted: an error status whose body has the same shape as a success.
+    public static func read<Value>(
+        status: Int, body: Bytes, alsoWith accepted: Int? = nil,
+        _ decode: (Bytes) throws(AdminFailure) -> Value
+    ) throws(AdminCallFailure) -> Value {
+        let refusal: AdminError
+        do throws(AdminFailure) {
+            if (200...299).contains(status) || status == accepted {
+                return try decode(body)
+            }
+            refusal = try AdminError.decode(body)
+        } catch {
+            let what = "unreadable response with status \(status): \(error)"
+            throw .unreadable("\(what). Is this the cluster's admin port?")
         }
+        // An admin port answers an unknown path with "not_found", and a client port with
+        // "unknown_op".
+        guard status != 404 || refusal.code != "unknown_op" else {
+            throw .unreadable(
+                "this is a node's client port, not its admin port: see adminPort in its file")
+        }
+        throw .refused(status: status, refusal)
     }
 }

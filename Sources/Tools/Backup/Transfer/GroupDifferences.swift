@@ -1,7 +1,5 @@
-import Backup
-
 /// Where the states of a backup's replica groups do not fit together.
-struct GroupDifferences {
+public struct GroupDifferences {
     private static let examplesMaximum = 10
 
     /// The chats whose membership group and message group disagree on the members.
@@ -11,7 +9,7 @@ struct GroupDifferences {
 
     init() {}
 
-    init(_ check: CutCheck) {
+    public init(_ check: CutCheck) {
         (chats, crossPartition) = (check.mismatches, check.crossPartitionMismatches)
     }
 
@@ -23,7 +21,7 @@ struct GroupDifferences {
 
     /// The warnings to print for a backup with these differences. A backup is accepted with them
     /// only if two attempts in a row have found them, which shows that the cluster itself has them.
-    var warnings: [String] {
+    public var warnings: [String] {
         var warnings: [String] = []
         if !chats.isEmpty {
             let some = chats.prefix(Self.examplesMaximum).map { "\($0.chat)" }

@@ -1,14 +1,12 @@
-import Backup
 import Base
 import HistoryStorage
-import SystemIO
 
 /// Where a backup goes: a folder or a bucket.
 ///
 /// A backup first captures the state of each replica group: the leader keeps that state until the
 /// backup has copied it. Then the history files (runs) and attachment parts follow. The manifest,
 /// which lists all files, is written last.
-protocol BackupTarget {
+public protocol BackupTarget {
     /// The folder into which files are fetched, and in which they are checked.
     var files: BackupFolder { get }
     /// The backup that the new one continues, and whose files it can use.
@@ -25,65 +23,60 @@ protocol BackupTarget {
     /// Called when `cut` has checked the states of all groups. A bucket can have several series,
     /// which are folders of backups that continue each other. The target now selects the series
     /// that these states continue.
-    func choosePrevious(for cut: CutCheck) throws(ControlFailure)
+    func choosePrevious(for cut: CutCheck) throws
     /// Continues the uploads to a bucket that are under way.
-    func advance() throws(ControlFailure)
+    func advance() throws
     /// Removes the states and unfinished files of captures that did not become a backup.
-    func removeLeftovers() throws(ControlFailure)
+    func removeLeftovers() throws
     /// Whether the target has the file intact.
     func has(_ run: Run) -> Bool
     func has(_ part: AttachmentPart) -> Bool
     /// Stores an attachment part whose bytes the caller has checked.
-    func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure)
+    func store(_ part: AttachmentPart, bytes: Bytes) throws
     /// Stores a file that the caller has put into `files` and has checked.
-    func store(_ file: BackupFile) throws(ControlFailure)
+    func store(_ file: BackupFile) throws
     /// Completes the backup by writing its manifest. Its states are in `files`.
-    func complete(_ manifest: BackupManifest) throws(ControlFailure)
+    func complete(_ manifest: BackupManifest) throws
 }
 
 /// A folder with one backup, which the next one replaces.
-final class FolderTarget: BackupTarget {
-    let files: BackupFolder
-    let previous: BackupManifest?
-    private let lock: FolderLock
-    /// Whether attachment parts go into subfolders. That follows the cluster format, so that the
-    /// cluster's release can read and continue the backup.
-    private var layout = DataFolder.Layout.flat
+public struct FolderTarget: BackupTarget {
+    public let files: BackupFolder
+    public let previous: BackupManifest?
 
-    var replaced: BackupManifest? { previous }
-    var noun: String { "folder" }
+    public var replaced: BackupManifest? { previous }
+    public var noun: String { "folder" }
 
-    init(_ path: String, cluster: String) throws(ControlFailure) {
-        let files = BackupFolder(path, cluster: cluster)
+    public init(_ disk: any BackupDisk, cluster: String) throws {
+        let files = BackupFolder(disk, cluster: cluster)
         try files.expectOnlyOwnFiles()
-        lock = try FolderLock.take(files.folder)
+        try disk.lock()
         let previous = try files.manifest()
         try files.access { try previous?.expect(cluster: cluster) }
         (self.files, self.previous) = (files, previous)
     }
 
     /// A folder needs no lease, because its lock keeps other backups out.
-    func begin(under lease: BackupLease) {}
+    public func begin(under lease: BackupLease) {}
 
-    func choosePrevious(for cut: CutCheck) { layout = DataFolder.Layout(cut.format) }
+    public func choosePrevious(for cut: CutCheck) { files.disk.use(cut.format) }
 
-    func advance() {}
+    public func advance() {}
 
-    func removeLeftovers() throws(ControlFailure) { try files.removeLeftovers(beside: previous) }
+    public func removeLeftovers() throws { try files.removeLeftovers(beside: previous) }
 
-    func has(_ run: Run) -> Bool { files.damage(of: run, in: run.name.file) == nil }
+    public func has(_ run: Run) -> Bool { files.damage(of: run, in: run.name.file) == nil }
 
-    func has(_ part: AttachmentPart) -> Bool { part.read(from: files) != nil }
+    public func has(_ part: AttachmentPart) -> Bool { part.read(from: files.disk) != nil }
 
-    func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure) {
-        let data = DataFolder(files.folder, layout: layout)
-        try files.access { try data.createFolder(for: part.name).replace(part.name, by: bytes) }
+    public func store(_ part: AttachmentPart, bytes: Bytes) throws {
+        try files.disk.replace(part.name, by: bytes)
     }
 
     /// The file is in its place already.
-    func store(_ file: BackupFile) {}
+    public func store(_ file: BackupFile) {}
 
-    func complete(_ manifest: BackupManifest) throws(ControlFailure) {
+    public func complete(_ manifest: BackupManifest) throws {
         try files.complete(manifest)
     }
 }

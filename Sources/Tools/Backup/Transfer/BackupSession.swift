@@ -1,10 +1,6 @@
 import AdminWire
-import Backup
 import Base
-import Configuration
-import HTTPWire
 import Placement
-import SystemIO
 
 /// The requests of one backup to the nodes that take part in it.
 ///
@@ -15,7 +11,7 @@ import SystemIO
 struct BackupSession {
     /// A group's state, and the node that has it.
     struct Source {
-        let node: NodeConfiguration
+        let node: NodeID
         let capture: BackupStatus.Capture
     }
 
@@ -26,13 +22,13 @@ struct BackupSession {
     /// How long to wait for a state of the coordination group before all is captured again.
     private static let coordinationWait = Duration.seconds(5)
 
-    private let endpoints: AdminEndpoints
+    let environment: any BackupEnvironment
     /// The random id of the current attempt, which each request carries. `begin` draws a new one.
     private var number: UInt64 = 0
     /// When `begin` or `keep()` last told the nodes that this backup runs.
-    private var keptAt = SystemClock.instant()
+    private var keptAt: Instant
     /// The nodes that take part now.
-    private(set) var nodes: [NodeConfiguration] = []
+    private(set) var nodes: [NodeID] = []
     /// The nodes that have taken part in any capture.
     private var joined: Set<NodeID> = []
     /// Why nodes have left since the last `begin`.
@@ -49,11 +45,13 @@ struct BackupSession {
     /// that between the captures of the attachment's group and of the message's group.
     private(set) var wasHeldEverywhere = false
 
-    init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
+    init(_ environment: any BackupEnvironment) {
+        (self.environment, keptAt) = (environment, environment.now.monotonic)
+    }
 
     /// This backup's right to change its bucket, which two backups must not do at once. It lasts
     /// while the nodes confirm that no other backup has begun since the last capture.
-    var lease: BackupLease { BackupLease(of: number, at: nodes, endpoints) }
+    var lease: BackupLease { BackupLease(of: number, at: nodes, environment) }
 
     var hasLostNode: Bool { !failures.isEmpty }
 
@@ -61,16 +59,16 @@ struct BackupSession {
     var hasLostGroup: Bool { groups != captured }
 
     /// Of the cluster's nodes, those that take no part now.
-    var absentNodes: [NodeID] { endpoints.nodes.map(\.id).filter { !takesPart($0) } }
+    var absentNodes: [NodeID] { environment.nodes.filter { !takesPart($0) } }
 
-    private func takesPart(_ node: NodeID) -> Bool { nodes.contains { $0.id == node } }
+    private func takesPart(_ node: NodeID) -> Bool { nodes.contains(node) }
 
     // MARK: Capturing
 
     /// Has each group captured by its leader. Starts again while a group has no leader, or was
     /// split.
-    mutating func capture() throws(ControlFailure) -> (groups: BackupGroups, sources: [Source]) {
-        let deadline = SystemClock.instant() + Self.waitMaximum
+    mutating func capture() throws -> (groups: BackupGroups, sources: [Source]) {
+        let deadline = environment.now.monotonic + Self.waitMaximum
         while true {
             try begin()
             let begunAt = keptAt
@@ -78,7 +76,8 @@ struct BackupSession {
             let sources = try askAll(.captureAccounts).flatMap { node, status in
                 status.captures.map { Source(node: node, capture: $0) }
             }
-            wasHeld = !hasLostNode && SystemClock.instant() - begunAt < BackupRequest.holdMaximum
+            wasHeld =
+                !hasLostNode && environment.now.monotonic - begunAt < BackupRequest.holdMaximum
             // This step ends the hold. Only now may membership groups send cross-partition commands
             // again.
             _ = try askAll(.keep)
@@ -86,7 +85,7 @@ struct BackupSession {
             // newer state.
             let ids = groups?.ids ?? []
             let newest = ids.map { group in
-                sources.filter { $0.capture.group == group && takesPart($0.node.id) }
+                sources.filter { $0.capture.group == group && takesPart($0.node) }
                     .max { $0.capture.index < $1.capture.index }
             }
             let missing = newest.firstIndex { $0 == nil }
@@ -100,22 +99,22 @@ struct BackupSession {
             }
             // Keep trying only if a node has answered before, because a wrong address or token
             // stays wrong.
-            guard !joined.isEmpty, SystemClock.instant() < deadline else {
+            guard !joined.isEmpty, environment.now.monotonic < deadline else {
                 if nodes.isEmpty, let worst = failures.max(by: { $0.weight < $1.weight }) {
-                    throw worst.asControlFailure()
+                    throw worst
                 }
                 let group = missing.map { "\(ids[$0])" } ?? "the cluster"
-                throw .bad(
+                throw TransferFailure(
                     "\(group) had no leader among the nodes that answer for \(Self.waitMaximum)")
             }
-            try pause(.seconds(1))
+            try environment.pause(.seconds(1))
         }
     }
 
     /// Has the coordination group captured, of which every node has a replica. Nil if the group has
     /// no leader, or if the replicas of all nodes that take part lag.
-    mutating func captureCoordination() throws(ControlFailure) -> Source? {
-        let deadline = SystemClock.instant() + Self.coordinationWait
+    mutating func captureCoordination() throws -> Source? {
+        let deadline = environment.now.monotonic + Self.coordinationWait
         while true {
             var sources: [Source] = []
             for (node, status) in try askAll(.captureCoordination) {
@@ -124,98 +123,102 @@ struct BackupSession {
                 }
             }
             let newest: Source? = sources.max { $0.capture.index < $1.capture.index }
-            if newest != nil || nodes.isEmpty || SystemClock.instant() >= deadline { return newest }
-            try pause(.milliseconds(200))
+            if newest != nil || nodes.isEmpty || environment.now.monotonic >= deadline {
+                return newest
+            }
+            try environment.pause(.milliseconds(200))
         }
     }
 
-    private mutating func begin() throws(ControlFailure) {
+    private mutating func begin() throws {
         // Stop if another backup has begun. Beginning again would end that backup, which would
         // begin again and end this one.
         _ = try askAll(.keep)
         guard !nodes.isEmpty || !failures.contains(where: \.isSuperseded) else {
-            throw .bad("\(SeriesFailure.superseded)")
+            throw TransferFailure("\(SeriesFailure.superseded)")
         }
         // Begin only on the nodes that answer, because waiting for a node that is down would use up
         // the time of the hold.
-        let running = try endpoints.askAll(AdminRoutes.health()).filter(\.isReached).map(\.node)
-        nodes = running.isEmpty ? endpoints.nodes : running
-        (number, keptAt, failures) = (SystemRandom.seed(), SystemClock.instant(), [])
+        let running = try environment.probe(environment.nodes, AdminRoutes.health()).filter(
+            \.isReached
+        ).map(\.node)
+        nodes = running.isEmpty ? environment.nodes : running
+        (number, keptAt, failures) = (environment.randomNumber(), environment.now.monotonic, [])
         groups = nil
         _ = try askAll(.begin)
-        joined.formUnion(nodes.map(\.id))
+        joined.formUnion(nodes)
         if !nodes.isEmpty { failures = [] }
     }
 
     /// Sends a step to all nodes that take part. Nodes that fail take no further part.
     private mutating func askAll(
         _ step: BackupRequest.Step
-    ) throws(ControlFailure) -> [(NodeConfiguration, BackupStatus)] {
-        var statuses: [(NodeConfiguration, BackupStatus)] = []
-        for answer in try endpoints.ask(all: nodes, request(step)) {
+    ) throws -> [(NodeID, BackupStatus)] {
+        var statuses: [(NodeID, BackupStatus)] = []
+        for answer in try environment.ask(all: nodes, request(step)) {
             do throws(AdminCallFailure) {
                 statuses.append((answer.node, try answer.shape()))
             } catch {
                 drop(answer.node, for: error)
             }
         }
-        for (node, status) in statuses { try record(status, of: node.id) }
+        for (node, status) in statuses { try record(status, of: node) }
         return statuses
     }
 
     /// Checks the cluster's name in a node's answer, and records the groups that the node knows.
-    mutating func record(_ status: BackupStatus, of node: NodeID) throws(ControlFailure) {
-        let cluster = endpoints.configuration.cluster
+    mutating func record(_ status: BackupStatus, of node: NodeID) throws {
+        let cluster = environment.cluster
         guard status.cluster == cluster else {
-            throw .usage(
-                "\(node) has cluster: \"\(status.cluster)\", and the"
-                    + " configuration has \"\(cluster)\"")
+            throw OtherClusterName(node: node, found: status.cluster, expected: cluster)
         }
         guard (1...Int(Limits.partitionsCount)).contains(status.shardsCount),
             let named = BackupGroups(
                 status.shares.isEmpty
                     ? PartitionMap.balanced(shardsCount: status.shardsCount).shares : status.shares,
                 accounts: status.accounts)
-        else { throw .bad("the groups of \(node) do not cover each partition exactly once") }
+        else {
+            throw TransferFailure("the groups of \(node) do not cover each partition exactly once")
+        }
         groups = groups?.merged(with: named) ?? named
     }
 
-    private mutating func drop(_ node: NodeConfiguration, for failure: AdminCallFailure) {
-        nodes.removeAll { $0.id == node.id }
+    private mutating func drop(_ node: NodeID, for failure: AdminCallFailure) {
+        nodes.removeAll { $0 == node }
         failures.append(failure)
     }
 
     /// Whether a new capture may find files that the last capture lacks, because nodes have left or
     /// a group was split. If a node left before the last capture, this method waits for that node
     /// to return.
-    mutating func mayOfferMore() throws(ControlFailure) -> Bool {
+    mutating func mayOfferMore() throws -> Bool {
         _ = try askAll(.keep)
         if hasLostNode || hasLostGroup { return true }
-        let away = endpoints.nodes.filter { joined.contains($0.id) && !takesPart($0.id) }
-        let deadline = SystemClock.instant() + Self.waitMaximum
-        while !away.isEmpty, SystemClock.instant() < deadline {
-            for answer in try endpoints.ask(all: away, AdminRoutes.readiness()) {
+        let away = environment.nodes.filter { joined.contains($0) && !takesPart($0) }
+        let deadline = environment.now.monotonic + Self.waitMaximum
+        while !away.isEmpty, environment.now.monotonic < deadline {
+            for answer in try environment.ask(all: away, AdminRoutes.readiness()) {
                 if case .success(let response) = answer.outcome, response.status == 200 {
                     return true
                 }
             }
-            try pause(.milliseconds(500))
+            try environment.pause(.milliseconds(500))
         }
         return false
     }
 
     /// Ends the backup on all nodes that ever took part. A node that this does not reach ends the
     /// backup by itself.
-    func end() throws(ControlFailure) {
-        let all = endpoints.nodes.filter { joined.contains($0.id) }
-        _ = try endpoints.limited(to: .seconds(2)).ask(all: all, request(.end))
+    func end() throws {
+        let all = environment.nodes.filter { joined.contains($0) }
+        _ = try environment.probe(all, request(.end), limit: .seconds(2))
     }
 
     /// Tells all nodes from time to time that the backup goes on.
-    mutating func keep() throws(ControlFailure) {
-        guard SystemClock.instant() - keptAt >= Self.keepInterval else { return }
+    mutating func keep() throws {
+        guard environment.now.monotonic - keptAt >= Self.keepInterval else { return }
         _ = try askAll(.keep)
-        keptAt = SystemClock.instant()
+        keptAt = environment.now.monotonic
     }
 
     // MARK: Reading
@@ -224,15 +227,15 @@ struct BackupSession {
     /// written its history file yet.
     mutating func nodes(
         yetToWrite flushes: [ClosedRange<UInt64>], of group: ReplicaGroupID
-    ) throws(ControlFailure) -> [NodeID] {
+    ) throws -> [NodeID] {
         var found: [NodeID] = []
-        for answer in try endpoints.ask(all: nodes, AdminRoutes.storage()) {
+        for answer in try environment.ask(all: nodes, AdminRoutes.storage()) {
             do throws(AdminCallFailure) {
                 let replicas = try answer.shape(StorageStatus.self).groups
                 guard let replica = replicas.first(where: { $0.group == group }) else { continue }
                 let written = replica.flushes - min(replica.flushes, replica.unwrittenFlushes)
                 if flushes.contains(where: { $0.overlaps(written + 1..<replica.flushes + 1) }) {
-                    found.append(answer.node.id)
+                    found.append(answer.node)
                 }
             } catch {
                 drop(answer.node, for: error)
@@ -243,13 +246,13 @@ struct BackupSession {
 
     /// The body of a node's answer. Asks again while the node answers that it is not ready yet.
     mutating func read(
-        _ step: BackupRequest.Step, from node: NodeConfiguration
-    ) throws(ControlFailure) -> Result<Bytes, AdminCallFailure> {
-        let deadline = SystemClock.instant() + Self.waitMaximum
-        while SystemClock.instant() < deadline {
+        _ step: BackupRequest.Step, from node: NodeID
+    ) throws -> Result<Bytes, AdminCallFailure> {
+        let deadline = environment.now.monotonic + Self.waitMaximum
+        while environment.now.monotonic < deadline {
             switch try ask(step, of: node) {
             case .success(let body?): return .success(body)
-            case .success(nil): try pause(.milliseconds(10))
+            case .success(nil): try environment.pause(.milliseconds(10))
             case .failure(let failure): return .failure(failure)
             }
         }
@@ -259,10 +262,10 @@ struct BackupSession {
     /// Sends several steps at once. Returns the body of each answer, or nil where a step has
     /// failed. Retry that step with `read` to learn the reason.
     func readAtOnce(
-        _ steps: [BackupRequest.Step], from node: NodeConfiguration
-    ) throws(ControlFailure) -> [Bytes?] {
-        guard takesPart(node.id) else { return steps.map { _ in nil } }
-        return try endpoints.ask(node, each: steps.map(request)).map { answer in
+        _ steps: [BackupRequest.Step], from node: NodeID
+    ) throws -> [Bytes?] {
+        guard takesPart(node) else { return steps.map { _ in nil } }
+        return try environment.ask(node, each: steps.map { request($0).request }).map { answer in
             guard case .success(let response) = answer.outcome else { return nil }
             return response.status == 200 ? response.body : nil
         }
@@ -270,10 +273,11 @@ struct BackupSession {
 
     /// The body of a node's answer; nil if the node is not ready yet and wants to be asked again.
     mutating func ask(
-        _ step: BackupRequest.Step, of node: NodeConfiguration
-    ) throws(ControlFailure) -> Result<Bytes?, AdminCallFailure> {
+        _ step: BackupRequest.Step, of node: NodeID
+    ) throws -> Result<Bytes?, AdminCallFailure> {
         try keep()
-        guard takesPart(node.id), let answer = try endpoints.ask(node, request(step)) else {
+        guard takesPart(node), let answer = try environment.ask(all: [node], request(step)).first
+        else {
             return .failure(.notReached("it has left the backup"))
         }
         let failure: AdminCallFailure
@@ -300,13 +304,7 @@ struct BackupSession {
     }
 }
 
-extension NodeAnswer {
-    var isReached: Bool { if case .success = outcome { true } else { false } }
-}
-
 extension AdminCallFailure {
-    var isNotFound: Bool { if case .refused(status: 404, _) = self { true } else { false } }
-
     /// Whether the node has failed to read from the bucket for old attachments.
     var isOfBucket: Bool {
         guard case .refused(let status, _) = self else { return false }

@@ -1,10 +1,7 @@
 import AdminWire
-import Backup
 import Base
-import Configuration
 import HistoryStorage
 import LogStorage
-import SystemIO
 
 /// Copies the states of all replica groups, and the history files (runs) and attachment parts that
 /// they need, to a folder or a bucket.
@@ -15,10 +12,10 @@ import SystemIO
 ///
 /// Only one node has a captured state. If that node fails, or the remaining nodes lack a file, all
 /// groups are captured again. History files and parts that were already copied stay.
-struct BackupTransfer {
+public struct BackupTransfer {
     private static let capturesMaximum = 10
 
-    private let configuration: ClusterConfiguration
+    let environment: any BackupEnvironment
     private let target: any BackupTarget
     private var session: BackupSession
     private var history: HistoryTransfer
@@ -37,26 +34,28 @@ struct BackupTransfer {
     private var hasAttachments = false
 
     /// Whether files that no node can supply may be left out.
-    var acceptsLoss = false
+    public var acceptsLoss = false
     /// How often the groups were captured.
-    private(set) var capturesCount = 0
-    var copiedRuns: [Run] { history.copiedRuns }
+    public private(set) var capturesCount = 0
+    /// How many captures disagreed on cross-partition commands although all nodes kept the hold.
+    public private(set) var misfitsInHoldCount = 0
+    public var copiedRuns: [Run] { history.copiedRuns }
     /// The backup's history files of which only the target had an intact copy.
-    var rescuedRuns: [Run] { history.rescuedRuns }
+    public var rescuedRuns: [Run] { history.rescuedRuns }
     /// The inconsistencies between groups that exist in the cluster itself.
-    private(set) var differences = GroupDifferences()
+    public private(set) var differences = GroupDifferences()
 
-    init(from endpoints: AdminEndpoints, to target: any BackupTarget) {
-        configuration = endpoints.configuration
-        session = BackupSession(endpoints)
+    public init(from environment: any BackupEnvironment, to target: any BackupTarget) {
+        self.environment = environment
+        session = BackupSession(environment)
         history = HistoryTransfer(to: target)
         self.target = target
     }
 
     /// Returns the manifest of the backup, which is complete.
-    mutating func run() throws(ControlFailure) -> BackupManifest {
-        let result: Result<BackupManifest, ControlFailure>
-        do throws(ControlFailure) {
+    public mutating func run() throws -> BackupManifest {
+        let result: Result<BackupManifest, any Error>
+        do {
             let manifest = try copy()
             // Complete the backup before `session.end()`. After that call, the nodes could no
             // longer tell this backup that another one has begun.
@@ -69,9 +68,9 @@ struct BackupTransfer {
         return try result.get()
     }
 
-    private mutating func copy() throws(ControlFailure) -> BackupManifest {
+    private mutating func copy() throws -> BackupManifest {
         while capturesCount < Self.capturesMaximum {
-            let time = SystemClock.now().wall
+            let time = environment.now.wall
             let (layout, sources) = try session.capture()
             target.begin(under: session.lease)
             capturesCount += 1
@@ -99,7 +98,7 @@ struct BackupTransfer {
                 for: &groups, from: sources, usesBucket: usesBucket, acceptsLoss: acceptsLoss,
                 in: &session)
             let manifest = BackupManifest(
-                cluster: configuration.cluster, time: time, groups: groups,
+                cluster: environment.cluster, time: time, groups: groups,
                 coordination: coordination)
             guard !missing.isEmpty else { return manifest }
             let mayReplace = target.replaced.map(manifest.mayReplace) ?? true
@@ -117,7 +116,7 @@ struct BackupTransfer {
             return manifest
         }
         let kept = target.previous.map { "still has the backup of \($0.time.iso8601)" }
-        throw .bad(
+        throw TransferFailure(
             "\(setback)\nNo backup was made, after \(capturesCount) of at most"
                 + " \(Self.capturesMaximum) captures. The \(target.noun)"
                 + " \(kept ?? "has no earlier one").")
@@ -137,7 +136,7 @@ struct BackupTransfer {
     /// Copies and checks the captured states. Returns nil if the groups must be captured again.
     private mutating func copyStates(
         of layout: BackupGroups, from sources: [BackupSession.Source]
-    ) throws(ControlFailure) -> [BackupManifest.Group]? {
+    ) throws -> [BackupManifest.Group]? {
         let (files, previous) = (target.files, target.previous)
         try files.access {
             for found in sources.map(\.capture) {
@@ -158,10 +157,13 @@ struct BackupTransfer {
                 try target.removeLeftovers()
                 return try files.access { throw error }
             }
-            try files.access { try files.folder.replace(group.stateFile.text, by: state) }
+            try files.disk.replace(group.stateFile.text, by: state)
             groups.append(group)
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
+        if session.wasHeldEverywhere, !differences.crossPartition.isEmpty {
+            misfitsInHoldCount += 1
+        }
         hasZnodes = check.format.has(.znodesInBackups)
         // An attachment that a message uses may be missing because the captures do not fit
         // together, or because its owner has deleted it, as in most clusters. A second capture
@@ -180,7 +182,7 @@ struct BackupTransfer {
 
     /// Captures, copies and checks the state with the znodes. Returns nil if the groups must be
     /// captured again.
-    private mutating func copyCoordination() throws(ControlFailure) -> BackupManifest.Group? {
+    private mutating func copyCoordination() throws -> BackupManifest.Group? {
         guard let source = try session.captureCoordination() else {
             setback = "no node that answers had the newest state of the coordination group"
             return nil
@@ -190,14 +192,14 @@ struct BackupTransfer {
         let group: BackupManifest.Group = try files.access {
             try BackupManifest.Group.coordination(at: source.capture.index, state: state)
         }
-        try files.access { try files.folder.replace(group.stateFile.text, by: state) }
+        try files.disk.replace(group.stateFile.text, by: state)
         return group
     }
 
     /// Nil if the node has failed.
     private mutating func readState(
         from source: BackupSession.Source
-    ) throws(ControlFailure) -> Bytes? {
+    ) throws -> Bytes? {
         var state = ByteWriter()
         while true {
             let step = BackupRequest.Step.state(source.capture.group, offset: state.count)
@@ -207,7 +209,7 @@ struct BackupTransfer {
                 if piece.count < BackupRequest.pieceBytes { return state.take() }
             case .failure(let failure):
                 setback =
-                    "cannot copy the state of \(source.capture.group) from \(source.node.id):"
+                    "cannot copy the state of \(source.capture.group) from \(source.node):"
                     + " \(failure)"
                 return nil
             }

@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import Configuration
 import HistoryStorage
 import LogStorage
 
@@ -18,12 +17,12 @@ struct PartTransfer {
     private let usesBucket: Bool
     private let acceptsLoss: Bool
     /// The node that is asked first.
-    private var supplier: NodeConfiguration
+    private var supplier: NodeID
 
     private(set) var lostFiles: [FileName] = []
 
     init(
-        from source: NodeConfiguration, to target: any BackupTarget, usesBucket: Bool,
+        from source: NodeID, to target: any BackupTarget, usesBucket: Bool,
         acceptsLoss: Bool
     ) {
         self.acceptsLoss = acceptsLoss
@@ -33,7 +32,7 @@ struct PartTransfer {
     /// Returns a sentence for each part that it could not get.
     mutating func copy(
         _ parts: [AttachmentPart], in session: inout BackupSession
-    ) throws(ControlFailure) -> [String] {
+    ) throws -> [String] {
         var (rest, missing) = (parts[...], [String]())
         while !rest.isEmpty {
             guard !usesBucket || acceptsLoss || missing.count < Self.missingMaximum else {
@@ -58,7 +57,7 @@ struct PartTransfer {
     /// Requests all parts from `supplier` at once, and returns those that it has not supplied.
     private func copyAtOnce(
         _ parts: [AttachmentPart], in session: BackupSession
-    ) throws(ControlFailure) -> [AttachmentPart] {
+    ) throws -> [AttachmentPart] {
         // The step `run` reads an attachment part too, by the name of its file.
         let steps = parts.map { BackupRequest.Step.run($0.file.text, offset: 0) }
         var left: [AttachmentPart] = []
@@ -76,7 +75,7 @@ struct PartTransfer {
     /// Throws if the bucket fails, since each further part would wait for the same failure.
     private mutating func copyFromAnyNode(
         _ part: AttachmentPart, in session: inout BackupSession
-    ) throws(ControlFailure) -> String? {
+    ) throws -> String? {
         let name = part.file.text
         var (reasons, hasBucketFailed) = ([String](), false)
         for node in session.nodes(beginningWith: supplier) {
@@ -87,17 +86,17 @@ struct PartTransfer {
                 try target.store(part, bytes: bytes)
                 supplier = node
                 return nil
-            case .success: reasons.append("\(node.id): its hash is wrong")
+            case .success: reasons.append("\(node): its hash is wrong")
             case .failure(let failure):
                 hasBucketFailed = hasBucketFailed || failure.isOfBucket
-                reasons.append("\(node.id): \(failure)")
+                reasons.append("\(node): \(failure)")
             }
         }
         let sentence =
             "cannot copy \(name), without which the attachment \(part.attachment.text) cannot be"
             + " downloaded: \(session.explanation(reasons))"
         guard hasBucketFailed else { return sentence }
-        throw .bad(
+        throw TransferFailure(
             "\(sentence)\nNo backup was made. Run the command again when the nodes can read their"
                 + " bucket: it keeps what it has copied.")
     }

@@ -1,10 +1,7 @@
 import AdminWire
-import Backup
 import Base
-import Configuration
 import HistoryStorage
 import LogStorage
-import SystemIO
 
 /// Copies history files (runs) and attachment parts from the nodes to a backup's folder or bucket,
 /// the target. Before that, each leader has captured its replica group's state for the backup.
@@ -36,7 +33,7 @@ struct HistoryTransfer {
     mutating func copy(
         for groups: inout [BackupManifest.Group], from sources: [BackupSession.Source],
         usesBucket: Bool, acceptsLoss: Bool, in session: inout BackupSession
-    ) throws(ControlFailure) -> [String] {
+    ) throws -> [String] {
         (missing, rescuedRuns) = ([], [])
         for (place, source) in sources.enumerated() where groups[place].flush.number > 0 {
             let runs = try copyRuns(of: groups[place], from: source, in: &session)
@@ -56,7 +53,7 @@ struct HistoryTransfer {
     private mutating func copyRuns(
         of group: BackupManifest.Group, from source: BackupSession.Source,
         in session: inout BackupSession
-    ) throws(ControlFailure) -> [Run] {
+    ) throws -> [Run] {
         guard let history = known.first(where: { $0.scope.group == group.id }) else {
             unreachable("the state of \(group.id) was not read")
         }
@@ -78,17 +75,17 @@ struct HistoryTransfer {
             }
             // A gap is a range of flushes without a file. If no node lists a file for it, wait,
             // because the nodes may still be writing that file.
-            let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
+            let end = deadline ?? session.environment.now.monotonic + BackupSession.waitMaximum
             deadline = end
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
-                !session.hasLostGroup, SystemClock.instant() < end
+                !session.hasLostGroup, session.environment.now.monotonic < end
             else {
                 try Self.expectLoss(of: gaps, in: group.id, &session)
                 rescuedRuns += runs.filter { choice.holder(of: $0) == .folder }
                 missing += Self.describe(gaps, of: group.id, choice, session)
                 return runs
             }
-            try pause(.milliseconds(50))
+            try session.environment.pause(.milliseconds(50))
         }
     }
 
@@ -97,12 +94,12 @@ struct HistoryTransfer {
     /// captured the group serves it from memory.
     private static func expectLoss(
         of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
-    ) throws(ControlFailure) {
+    ) throws {
         // After the loss of a node or a group, the groups are captured again anyway.
         guard !gaps.isEmpty, !session.hasLostNode, !session.hasLostGroup else { return }
         let nodes = try session.nodes(yetToWrite: gaps, of: group).map { "\($0)" }
         guard !nodes.isEmpty else { return }
-        throw .bad(
+        throw TransferFailure(
             "messages of \(group) wait in the memory of \(nodes.joined(separator: ", ")) for a disk"
                 + " that is full or hangs. They are not lost, so --accept-loss does not leave them"
                 + " out.\nNo backup was made. Free space or repair the disk, as \"clusterctl"
@@ -113,18 +110,18 @@ struct HistoryTransfer {
     private func list(
         into choice: inout RunChoice, from source: BackupSession.Source,
         in session: inout BackupSession
-    ) throws(ControlFailure) {
+    ) throws {
         for node in session.nodes {
             // Skip a node that gives no list, for example because it has left the backup.
             guard
                 case .success(let body?) = try session.ask(.allRuns(source.capture.group), of: node)
             else { continue }
-            let holder: RunChoice.Holder = node.id == source.node.id ? .source : .otherNode
+            let holder: RunChoice.Holder = node == source.node ? .source : .otherNode
             let status = try target.files.access { try BackupStatus.decode(body) }
-            try session.record(status, of: node.id)
+            try session.record(status, of: node)
             for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
-                    throw .bad("\(node.id) lists an invalid history file, \"\(file.name)\"")
+                    throw TransferFailure("\(node) lists an invalid history file, \"\(file.name)\"")
                 }
                 // A node's damaged copy is useless, so only the target (`folder`) may have it
                 // intact.
@@ -157,8 +154,8 @@ struct HistoryTransfer {
     /// Returns the first history file that cannot be obtained, and why; nil if all are in the
     /// target.
     private mutating func obtain(
-        _ runs: [Run], first: NodeConfiguration, in session: inout BackupSession
-    ) throws(ControlFailure) -> (Run, String)? {
+        _ runs: [Run], first: NodeID, in session: inout BackupSession
+    ) throws -> (Run, String)? {
         for run in runs where !present.contains(run) {
             if let reason = try obtain(run, first: first, in: &session) { return (run, reason) }
             present.insert(run)
@@ -169,8 +166,8 @@ struct HistoryTransfer {
     /// Keeps the target's copy if it is intact, and otherwise tries all nodes, whose copies have
     /// the same bytes. Returns why that failed; nil if the file is in the target.
     private mutating func obtain(
-        _ run: Run, first: NodeConfiguration, in session: inout BackupSession
-    ) throws(ControlFailure) -> String? {
+        _ run: Run, first: NodeID, in session: inout BackupSession
+    ) throws -> String? {
         // Tell the nodes that the backup still runs.
         try session.keep()
         guard !target.has(run) else { return nil }
@@ -181,39 +178,41 @@ struct HistoryTransfer {
                 copiedRuns.append(run)
                 return nil
             }
-            reasons.append("\(node.id): \(reason)")
+            reasons.append("\(node): \(reason)")
         }
         return session.explanation(reasons)
     }
 
     /// Copies a history file from one node, and checks it. Returns why that failed; nil on success.
     private func copy(
-        _ run: Run, from node: NodeConfiguration, in session: inout BackupSession
-    ) throws(ControlFailure) -> String? {
+        _ run: Run, from node: NodeID, in session: inout BackupSession
+    ) throws -> String? {
         let (files, name) = (target.files, run.name.file.text)
         guard let unfinished = FileName(name + BackupFolder.unfinishedSuffix) else {
             unreachable("the name \(name) is too long")
         }
-        return try files.access {
-            let file = try OpenFile(files.folder.path(of: unfinished.text), .replace)
-            for offset in stride(from: 0, to: run.bytes, by: BackupRequest.pieceBytes) {
-                try target.advance()
-                switch try session.read(.run(name, offset: offset), from: node) {
-                case .success(let piece): try file.write(piece, at: offset)
-                case .failure(let failure): return "\(failure)"
-                }
+        var (offset, reason): (Int, String?) = (0, nil)
+        try files.disk.write(unfinished.text) {
+            guard offset < run.bytes else { return nil }
+            try target.advance()
+            switch try session.read(.run(name, offset: offset), from: node) {
+            case .success(let piece):
+                offset += BackupRequest.pieceBytes
+                return piece
+            case .failure(let failure):
+                reason = "\(failure)"
+                return nil
             }
-            if let damage = files.damage(of: run, in: unfinished) { return damage }
-            try file.synchronize()
-            try files.folder.rename(unfinished.text, to: name)
-            return nil
         }
+        if let reason = reason ?? files.damage(of: run, in: unfinished) { return reason }
+        try files.disk.rename(unfinished.text, to: name)
+        return nil
     }
 }
 
 extension BackupSession {
-    func nodes(beginningWith first: NodeConfiguration) -> [NodeConfiguration] {
-        nodes.filter { $0.id == first.id } + nodes.filter { $0.id != first.id }
+    func nodes(beginningWith first: NodeID) -> [NodeID] {
+        nodes.filter { $0 == first } + nodes.filter { $0 != first }
     }
 
     /// Joins the reasons why a file could not be copied, and names the nodes that could not be
