@@ -135,6 +135,9 @@ public struct BackupFolder {
     /// Removes what an interrupted backup has left, except its complete history files and
     /// attachment parts, which need not be copied again.
     public func removeLeftovers(beside manifest: BackupManifest?) throws {
+        // A backup may have been killed before it synced its manifest. A power cut would then bring
+        // the older manifest back, whose states look like leftovers now.
+        try disk.synchronize()
         try remove(beside: manifest) { !BackupFile.isHistory($0) }
     }
 
