@@ -7,7 +7,7 @@ import Placement
 /// What happens to the cluster while a backup runs.
 extension Rewind {
     enum BackupFault: CaseIterable {
-        case kill, powerLoss, partition, groupSplit, fullDisks, otherBackup
+        case kill, absence, powerLoss, partition, groupSplit, fullDisks, otherBackup
     }
 
     /// Makes a backup into a new folder.
@@ -39,6 +39,7 @@ extension Rewind {
         cluster.count(.faultsInBackups)
         switch fault {
         case .kill: cluster.end(node, by: .kill)
+        case .absence: stop([node])
         case .powerLoss: cluster.end(node, by: .powerLoss)
         case .partition:
             cluster.network.changeLinks { from, to, link in
@@ -58,13 +59,14 @@ extension Rewind {
     mutating func heal() throws(Violation) {
         cluster.network.changeLinks { _, _, link in link.isBlocked = false }
         limitDisks(to: nil)
+        for node in cluster.members where !world.isUp(node) { start(node, after: 1) }
         try settle()
     }
 
     /// A hook for `OperatorMachine.meanwhile` that strikes once, before a random request.
     mutating func drawFault() -> (inout Rewind, BackupRequest.Step?) -> Void {
         let fault: BackupFault = random.choice(of: BackupFault.allCases)
-        var countdown: Int = 1 + random.below(50)
+        var countdown: Int = 1 + random.below(random.choice(of: [12, 50]))
         return { rewind, _ in
             countdown -= 1
             if countdown == 0 { rewind.strike(fault) }

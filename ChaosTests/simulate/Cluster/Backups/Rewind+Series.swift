@@ -37,5 +37,43 @@ extension Rewind {
             guard restoresCount > 0, time == nil else { return }
             throw Violation("SeriesStaysWhole", "the new series does not show its restore")
         }
+        if restoresCount > 0 { try damageSeries(in: bucket, id: id) }
+    }
+
+    /// Gives the bucket an abandoned series, and damages the oldest manifest of the newest series.
+    /// Pruning must remove both. Then the newest manifest is damaged, which must begin a series.
+    private mutating func damageSeries(in bucket: VirtualStore, id: ClusterID) throws(Violation) {
+        let past: WallTime = world.wall.adding(milliseconds: -30 * 86_400_000)
+        let abandoned: String = "\(TimeName(past))/\(BackupSeries.reservationPrefix)another"
+        let before: [BackupSeries] = try expecting("BackupsOpen") {
+            try BackupSeries.all(in: bucket)
+        }
+        guard let series = before.last else { unreachable("the bucket has no series") }
+        let oldest: String = series.key(ofManifest: TimeName(past))
+        bucket.now = past
+        for key in [abandoned, oldest] { bucket.damage(key) }
+        guard case .failure(SeriesFailure.later) = try backUp(to: bucket, id: id) else {
+            throw Violation("SeriesStaysWhole", "a clock that is behind adds a backup")
+        }
+        bucket.now = world.wall
+        _ = try expecting("BackupsOpen", try backUp(to: bucket, id: id).get)
+        guard bucket.read(abandoned) == nil, bucket.read(oldest) == nil,
+            let newest = bucket.newest[series.name]
+        else { throw Violation("SeriesStaysWhole", "pruning leaves useless objects") }
+        bucket.damage(newest)
+        pass(seconds: 1)
+        bucket.now = world.wall
+        _ = try expecting("BackupsOpen", try backUp(to: bucket, id: id).get)
+        guard bucket.newest[series.name] != newest else { return }
+        throw Violation("SeriesStaysWhole", "a series with a damaged manifest is continued")
+    }
+
+    private mutating func backUp(to bucket: VirtualStore, id: ClusterID) throws(Violation)
+        -> Result<BackupManifest, any Error>
+    {
+        try operate { machine in
+            try machine.backUp(
+                to: try VirtualSeries(in: bucket, cluster: machine.cluster, id: id, keeping: 1))
+        }
     }
 }

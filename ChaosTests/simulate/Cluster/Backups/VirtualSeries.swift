@@ -15,6 +15,7 @@ final class VirtualStore: ObjectStore {
     /// The keys of the last backups that commands have reported, by their series.
     var newest = SortedMap<TimeName, String>()
     private(set) var checksCount = 0
+    private static let garbage: Bytes = "garbage"
     private var objects = SortedMap<String, (bytes: Bytes, time: WallTime)>()
 
     func folders() -> [String] {
@@ -49,6 +50,8 @@ final class VirtualStore: ObjectStore {
         try didChange(checks: true)
     }
 
+    func damage(_ key: String) { objects[key] = (Self.garbage, now) }
+
     /// The folder that a restore gets when it downloads a series' last backup.
     func download(_ series: BackupSeries) throws -> VirtualDisk {
         var disk = VirtualDisk()
@@ -75,7 +78,8 @@ final class VirtualStore: ObjectStore {
             if let reported = newest[series.name], last < reported {
                 throw Violation("SeriesStaysWhole", "\(reported) is gone")
             }
-            for backup in series.backups {
+            for backup in series.backups
+            where read(series.key(ofManifest: backup)) != Self.garbage {
                 guard let manifest = try series.manifest(of: backup, in: self),
                     let file = listing.missingFiles(of: manifest).first
                 else { continue }

@@ -103,16 +103,7 @@ extension ColdFiles {
         for node in cluster.nodes.indices {
             cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node], files: target)
         }
-        if let target {
-            // Each machine runs its own restore, so the prefix is filled more than once.
-            for _ in 0..<2 {
-                try expecting("BackupsOpen") {
-                    try backup.fill(target) {
-                        $0.map { cluster.bucket.perform($0, for: .restored) }
-                    }
-                }
-            }
-        }
+        if let target { try fill(target, from: backup) }
         // A second cluster from the same restore may have claimed the prefix first.
         let isOwner = target != nil && random.chance(0.7)
         if target != nil, !isOwner {
@@ -128,6 +119,31 @@ extension ColdFiles {
         while !people.isEmpty { try eraseLastPerson() }
         if isOwner { try awaitMaintenance() } else { pass(seconds: 4) }
         cluster.count(target == nil ? .restoresOntoDisks : .restoresIntoPrefix)
+    }
+
+    /// Fills the prefix twice, because each machine runs its own restore. The second restore may
+    /// meet a server that ignores `If-None-Match`, and then reserves the prefix by a listing.
+    private mutating func fill(_ target: String, from backup: SavedBackup) throws(Violation) {
+        var claims: [ListedObject] = []
+        for ignoresConditions in [false, random.chance(0.5)] {
+            try expecting("BackupsOpen") {
+                try backup.fill(target) { requests in
+                    requests.map { request -> ObjectResult in
+                        switch request.action {
+                        case .writeIfAbsent where ignoresConditions: return .done
+                        case .write(let key, let bytes) where key.hasPrefix("restored-claims/"):
+                            let name = String(key.dropFirst("restored-claims/".count))
+                            claims.append(
+                                ListedObject(key: name, bytesCount: bytes.count, isArchived: false))
+                            return .done
+                        case .list where request.address != target: return .page(claims, next: nil)
+                        case .read, .write, .writeIfAbsent, .delete, .list:
+                            return cluster.bucket.perform(request, for: .restored)
+                        }
+                    }
+                }
+            }
+        }
     }
 
     // MARK: Recoveries
