@@ -1,8 +1,8 @@
 import Base
 
 /// Why a backup or a restore has stopped. The message says what to do about it.
-public struct TransferFailure: Error, Hashable, Sendable, CustomStringConvertible {
-    public let description: String
+struct TransferFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    let description: String
 
     init(_ description: String) { self.description = description }
 }
