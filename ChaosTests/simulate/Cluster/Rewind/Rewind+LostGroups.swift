@@ -94,9 +94,15 @@ extension Rewind {
 
     /// Repeats the operator's command until the group has a leader again.
     mutating func rebuild(
-        _ group: ReplicaGroupID, from backup: SimulatedBackup?
+        _ group: ReplicaGroupID, from backup: SavedBackup?
     ) throws(Violation) {
         var outcome = "no attempt"
+        if let backup {
+            try expecting("BackupsOpen") {
+                let saved = try backup.manifest.group(group, with: nil)
+                _ = try backup.folder.open(saved, of: backup.manifest)
+            }
+        }
         for attempt in 0..<12 {
             let node = random.choice(of: cluster.nodes.indices.filter { cluster.nodes[$0].isUp })
             let crashes = attempt < 2 && random.chance(0.4)
@@ -114,7 +120,7 @@ extension Rewind {
     ///
     /// - Parameter crashes: whether the node loses power at some step, or soon after the last one.
     private mutating func upload(
-        _ group: ReplicaGroupID, from backup: SimulatedBackup?, to node: Int, crashes: Bool
+        _ group: ReplicaGroupID, from backup: SavedBackup?, to node: Int, crashes: Bool
     ) throws(Violation) -> String {
         let number = random.next()
         var next = request(.begin(backup?.description(of: group)), group, number)
@@ -160,7 +166,7 @@ extension Rewind {
     }
 }
 
-extension SimulatedBackup {
+extension SavedBackup {
     fileprivate func description(of id: ReplicaGroupID) -> SavedGroup? {
         manifest.groups.first { $0.id == id }.map { group in
             SavedGroup(
@@ -173,7 +179,7 @@ extension SimulatedBackup {
     ///
     /// - Parameter file: its name, or an empty string for the group's state.
     fileprivate func bytes(of file: String, in group: ReplicaGroupID) -> Bytes? {
-        guard file.isEmpty else { return FileName(file).flatMap { files[$0] } }
-        return manifest.groups.firstIndex { $0.id == group }.map { states[$0] }
+        guard file.isEmpty else { return FileName(file).flatMap { self[$0] } }
+        return manifest.groups.first { $0.id == group }.flatMap { self[$0.stateFile] }
     }
 }

@@ -14,7 +14,7 @@ extension Rewind {
     }
 
     /// Splits a group, and checks that a new backup still continues the one from before the split.
-    mutating func splitAfter(_ earlier: SimulatedBackup) throws(Violation) {
+    mutating func splitAfter(_ earlier: SavedBackup) throws(Violation) {
         try split(random.choice(of: cluster.growth.servingGroups))
         cluster.tally.count("BackupsKeepTheirHistory")
         guard !(try backUp().continues(earlier)) else { return }

@@ -125,7 +125,7 @@ struct Rewind: Caller {
     }
 
     /// Stops all nodes, and replaces their disks.
-    mutating func putBack(_ backup: SimulatedBackup) throws(Violation) {
+    mutating func putBack(_ backup: SavedBackup) throws(Violation) {
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices {
             cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node])
