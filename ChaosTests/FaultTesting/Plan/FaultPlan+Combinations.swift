@@ -40,6 +40,7 @@ extension FaultPlan {
             ("goesBack", goesBack), ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
             ("badVoter", hasBadVoter), ("interruptedMove", interruptsMove),
             ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
+            ("returnsToCopies", returnsToCopies),
         ]
         return keys.filter(\.isSet).map(\.name)
             + NemesisKind.endings.filter((nemeses ?? []).contains).map(\.rawValue)

@@ -17,6 +17,7 @@ extension FaultPlan {
             ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
             ("badVoter", hasBadVoter), ("interruptedMove", interruptsMove),
             ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
+            ("returnsToCopies", returnsToCopies),
             ("newMachines", replacesMachines), ("nodeChanges", nodeChanges > 0),
             ("acquaintances", acquaintances > 0), ("addsBucket", addsBucket),
             ("rollingUpgrade", hasRollingUpgrade),

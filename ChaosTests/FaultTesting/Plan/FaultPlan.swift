@@ -130,6 +130,8 @@ public struct FaultPlan: Sendable {
     /// Whether the run ends with a restore, after which the operator supplies missing history files
     /// from backups.
     public var suppliesRuns = false
+    /// Whether the run ends with a return of all nodes to snapshots of their volumes.
+    public var returnsToCopies = false
     /// The faults that come at random times. If nil, a plan without `steps` gets the program's
     /// default set, and a plan with `steps` gets none.
     public var nemeses: [NemesisKind]?

@@ -215,6 +215,14 @@ public struct PlanKey: Sendable {
             """,
             drawn: .never),
         PlanKey(
+            "returnsToCopies", .flag(\.returnsToCopies),
+            """
+            at the end, all nodes return to snapshots of their volumes, and no command tells them, \
+            as in the plan `volume_snapshots`. It needs three nodes and no `lateNodes`, \
+            `nodeChanges` or `splits`, and no clock may be wrong
+            """,
+            drawn: .never),
+        PlanKey(
             "largePercent", .count(\.largePercent, 0...100),
             """
             the share of simulated seeds in which three nodes already behave like a cluster of \

@@ -107,6 +107,7 @@ private struct PlanReader {
         if plan.hasBadVoter, plan.nodes < 3 { refuse("badVoter", "needs three nodes") }
         if plan.interruptsMove, plan.nodes < 4 { refuse("interruptedMove", "needs four nodes") }
         if plan.hasBusyBackups || plan.suppliesRuns { checkBackupEndings() }
+        if plan.returnsToCopies { checkCopies() }
         if plan.hasCheck { checkSenders() }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasDeletions { checkDeletions() }
@@ -141,6 +142,19 @@ private struct PlanReader {
             refuse(key, "needs \"shards\": 1 and \"smallLimitsProbability\": 1")
         } else if !plan.suppliesRuns, plan.smallLimitsProbability > 0 {
             refuse(key, "needs \"smallLimitsProbability\": 0")
+        }
+    }
+
+    /// Checks `returnsToCopies`. After such a return, ids are unique only if the clocks are right.
+    private mutating func checkCopies() {
+        let key: String = "returnsToCopies"
+        if plan.nodes != 3 || plan.lateNodes + plan.nodeChanges + plan.splits > 0 {
+            refuse(key, "needs \"nodes\": 3, and no \"lateNodes\", \"nodeChanges\" or \"splits\"")
+        }
+        let jumps: [NemesisKind] = [.wallJump, .clocksAhead, .oneClockAhead]
+        let drawsAny: Bool = plan.nemeses == nil && plan.steps.isEmpty
+        if drawsAny || jumps.contains(where: plan.has) || plan.wrongClockMinutes != 0 {
+            refuse(key, "needs \"nemeses\" that leave the clocks right")
         }
     }
 

@@ -31,6 +31,11 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// History files from a history that a restore had abandoned, and history files whose copies
     /// each had a different bad block.
     case abandonedRunsSupplied, differentBlocksDamaged
+    /// Rounds in which ids of every kind were given out before or after a loss, and those in which
+    /// the hook got events.
+    case roundsAroundLosses, roundsWithEvents
+    /// Returns of all nodes to copies of their disks, and what a loss of any kind has really taken.
+    case returnsToCopies, lostUsers, lostLogOuts, lostKeyRevocations
     /// Acknowledged edits, deletions, reactions and pins, and files that were uploaded and sent.
     case amendments, uploads
 

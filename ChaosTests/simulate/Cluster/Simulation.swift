@@ -137,7 +137,9 @@ public struct Simulation: Sendable {
         } else if plan.interruptsMove {
             perform(InterruptedMove(self))
         } else if plan.goesBack || plan.hasBusyBackups || plan.suppliesRuns {
-            end(with: Rewind(self))
+            end(with: Rewind(self), judgedBy: LossLedger.checkers)
+        } else if plan.returnsToCopies {
+            end(with: Rewind(self), judgedBy: LossLedger.checkers + Rewind.checkersOfCopies)
         } else if plan.has(.wipeGroup) {
             end(
                 with: LostDisks(self),

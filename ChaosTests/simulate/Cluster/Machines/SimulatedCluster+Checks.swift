@@ -18,6 +18,9 @@ extension SimulatedCluster {
     mutating func observe(_ node: Int) {
         guard nodes[node].isUp else { return }
         followGrowth(on: node)
+        if isRestored, plan.returnsToCopies {
+            _ = raft.observe(&nodes[node].process[0], on: node, at: now, into: &violations)
+        }
         guard !isRestored else { return }
         BadDayChecks.checkInstalledSnapshots(on: node, &self)
         let clock = nodes[node].clock.monotonic(at: now)

@@ -62,6 +62,7 @@ extension SimulatedCluster {
             violations.append(Violation("AnswersAreWellFormed", "to a hook: \(error)"))
             return (.posted(.status(400)), now)
         }
+        recordIDs(of: events)
         if plan.hasThefts { thefts.record(events, at: now) }
         if plan.scenes > 0, !plan.hasPush {
             hook.unseenBodies.append(HookBody(events: events, at: now))

@@ -61,6 +61,7 @@ public struct SimulatedCluster: Sendable {
     var lag: LagLedger = LagLedger()
     var overload: OverloadLedger = OverloadLedger()
     var thefts = TheftLedger()
+    var losses = LossLedger()
     var app: SimulatedApp
     var senderSocket: SenderSocket?
     var phones = PhoneLedger()
@@ -361,6 +362,7 @@ public struct SimulatedCluster: Sendable {
             receiveForTheftSocket(bytes, over: connection)
             receiveForSenderSocket(bytes, over: connection)
             receiveForLaptop(bytes, over: connection)
+            receiveForZooKeeperCall(bytes, over: connection)
             send(bytes, node, connection)
         case .sendToPeer(let connection, let bytes):
             send(bytes, node, connection)

@@ -18,12 +18,14 @@ extension Rewind {
         // Begins with new people, because the previous loss has taken some of the old ones.
         (people, chats, messages) = ([], [], [])
         try live(steps: 12)
+        try giveOutAndRevoke()
         let group = random.chance(0.5) ? lostMembershipGroup() : lostMessageGroup
         let backup = random.chance(0.6) ? try backUp() : nil
         let source = backup == nil ? "empty" : "from a backup"
         cluster.transcript.record(cluster.now, "wipeGroup: \(group) will go on \(source)")
         let saved = backup == nil ? [] : messages
         try live(steps: 12)
+        try giveOutAndRevoke()
         let lost = try remember()
         let last = try loseMajority(of: group)
         let refusal = attempt([(request(.begin(nil), group, 1), (last + 1) % cluster.nodes.count)])
@@ -46,6 +48,7 @@ extension Rewind {
         try rebuild(group, from: backup)
         try startAll()
         try expectNoSession(from: began, "the recovery", of: group)
+        try checkDeclaredLoss(of: group)
         let hasOwner = backup != nil || membershipGroup(of: lost.people[0].user) != group
         try check(after: lost, hasOwner: hasOwner)
         for message in saved where !(try isThere(message)) {

@@ -30,6 +30,7 @@ extension Rewind {
         let stale = random.choice(of: cluster.nodes.indices.filter { !voters.contains($0) })
         let tree = cluster.nodes[stale].process.first?.consensus(of: GroupNumbers.coordination)
         stop([stale])
+        try giveOutAndRevoke()
         try split(parent)
         let span = random.choice(of: [0, 30, 300, 8_000]) * Nanoseconds.millisecond
         pass(nanoseconds: span)
@@ -46,6 +47,7 @@ extension Rewind {
             throw Violation("WorkCompletes", "\(parent) is not retired:" + cluster.unfinished)
         }
         cluster.count(.splitsForgotten)
+        try checkDeclaredLoss(of: GroupNumbers.coordination)
         for chat in chats { try write(to: chat) }
         for message in messages where !(try isThere(message)) {
             throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")

@@ -48,6 +48,7 @@ struct Rewind: Caller {
     mutating func run() throws(Violation) {
         if cluster.plan.hasBusyBackups { return try restoreBusyBackups() }
         if cluster.plan.suppliesRuns { return try supplyRuns() }
+        if cluster.plan.returnsToCopies { return try returnToCopies() }
         guard cluster.allowsRewind() else { return }
         cluster.listMembersInFiles()
         let skipped: Kind = cluster.plan.grows ? .beginAnew : .recoverCoordination
@@ -61,6 +62,7 @@ struct Rewind: Caller {
         if cluster.plan.splitsAccounts, random.chance(0.5) { try checkAccountsAway() }
         if random.chance(0.3) { try checkVoidedTokens() }
         if random.chance(0.3) { try checkCrash() }
+        try giveOutAndRevoke()
         switch kind {
         case .restore: try restore()
         case .recoverAccounts: try recover(lostMembershipGroup())
@@ -113,10 +115,12 @@ struct Rewind: Caller {
         let (saved, monday) = (messages, try backUp())
         if cluster.plan.splits > 0, random.chance(0.5) { try splitAfter(monday) }
         try live(steps: 12)
+        try giveOutAndRevoke()
         let (tuesday, lost) = (try backUp(), try remember())
         try putBack(monday)
         if random.chance(0.7) { crashWhileStarting() }
         try startAll()
+        try checkDeclaredLoss(of: nil)
         try check(after: lost)
         for message in saved where !(try isThere(message)) {
             throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")
@@ -153,6 +157,7 @@ struct Rewind: Caller {
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices { cluster.nodes[node].disk = VirtualDisk() }
         try startAll()
+        cluster.forgetGivenIDs()
         try checkNewCluster(after: lost)
         try checkBackups(continuing: nil, not: backup)
     }
@@ -163,6 +168,7 @@ struct Rewind: Caller {
         if let present = cluster.voters(of: group) { planned = present }
         let voters = random.shuffled(planned).map { Int($0.rawValue) - 1 }
         stop([voters[0]])
+        try giveOutAndRevoke()
         try live(steps: 12)
         let lost = try remember()
         leaveOnlyFirst(of: voters)
@@ -170,6 +176,7 @@ struct Rewind: Caller {
         try recoverAllGroups()
         try startAll()
         try expectNoSession(from: began, "the recovery", of: group)
+        try checkDeclaredLoss(of: group)
         try check(after: lost)
     }
 

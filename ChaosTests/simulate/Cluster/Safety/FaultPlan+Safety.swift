@@ -19,7 +19,7 @@ extension FaultPlan {
     var hasEnding: Bool {
         goesBack || hasDeadNode || leavesLastCopies || replacesMachines || hasBucket || hasStuckMove
             || hasOneFounder || hasSecondCluster || NemesisKind.endings.contains(where: has)
-            || hasBadVoter || interruptsMove || hasBusyBackups || suppliesRuns
+            || hasBadVoter || interruptsMove || hasBusyBackups || suppliesRuns || returnsToCopies
     }
 
     var hasStuckMove: Bool { has(.cancelMove) && nodes >= StuckMove.nodesMinimum }
