@@ -12,7 +12,7 @@ import Raft
 /// before the copies need not get `reset`. And credentials whose revocation is lost may work until
 /// the operator has ended them again.
 ///
-/// - *RestartsResetNoDevice*: a cursor stays valid through failovers and restarts.
+/// - *CursorsSurviveRestarts*: a cursor stays valid through failovers and restarts.
 extension Rewind {
     /// The checkers of Raft. They go back with the disks, so they take the return for a power cut.
     static let checkersOfCopies: [String] = [
@@ -124,10 +124,10 @@ extension Rewind {
                 try startAll()
             }
             let response = try call(Request(.chats(cursor: cursor, limit: 100)), as: people[0])
-            cluster.tally.count("RestartsResetNoDevice")
+            cluster.tally.count("CursorsSurviveRestarts")
             guard try decode(response, ConversationPage.init(decoding:)).isReset else { continue }
             throw Violation(
-                "RestartsResetNoDevice",
+                "CursorsSurviveRestarts",
                 "only a loss resets a device, but a cursor gets reset after \(event)")
         }
     }

@@ -81,6 +81,8 @@ struct PlanTests {
             ("lastCopies: true, nodes: 4", "\"shards\": 1"),
             ("suppliedRuns: true", "\"shards\": 1"), ("busyBackups: true", "Probability\": 0"),
             ("busyBackups: true, smallLimitsProbability: 0, nodes: 4", "\"nodes\": 3"),
+            ("returnsToCopies: true", "leave the clocks right"),
+            ("returnsToCopies: true, nemeses: [], nodes: 5", "\"nodes\": 3"),
             ("bucket: true, nemeses: []", "needs three nodes and \"splits\""),
             ("bucket: true, splits: 1", "without jumps of clocks"),
             ("goesBack: true", "\"nodes\": 5"), ("scenes: 1, nemeses: []", "\"live\": true"),
