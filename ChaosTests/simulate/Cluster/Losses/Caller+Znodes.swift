@@ -5,7 +5,7 @@ import ZooKeeperWire
 
 /// A ZooKeeper client that takes a lock, whose zxid is its fencing token.
 extension Caller where World == Simulation {
-    /// Opens a session, creates an ephemeral znode, and checks *ZxidsNeverFall*.
+    /// Opens a session, writes an ephemeral znode, and checks *ZxidsNeverFall*.
     mutating func writeZnode(named name: String) throws(Violation) {
         // Zxids jump by the time that has passed, so they are only promised with right clocks.
         let jumps: [NemesisKind] = [.wallJump, .clocksAhead, .oneClockAhead]
@@ -39,13 +39,16 @@ extension Caller where World == Simulation {
         cluster.give(.session, "\(granted.session)", to: [name])
         let path = ZnodePath(Bytes("/" + name))
         let creation = CreateRequest(path: path, data: nil, mode: .ephemeral)
-        for (index, request) in [ZooKeeperRequest.create(creation), .closeSession].enumerated() {
+        // Nodes write to the tree as they start. After fewer lost writes, theirs could hide a fall.
+        let change: ZooKeeperRequest = .setData(SetDataRequest(path: path, data: Bytes(name)))
+        let writes: [ZooKeeperRequest] = [.create(creation)] + Array(repeating: change, count: 50)
+        for (index, request) in (writes + [.closeSession]).enumerated() {
             writer.write(request: RequestFrame(request, xid: Xid(Int32(index + 1))))
             guard case .reply(let reply) = try answer(to: writer.take(), from: node) else {
                 return false
             }
             // Some plans fill the tree.
-            if index == 0, reply.header.error == nil { check(reply.header.zxid) }
+            if index < writes.count, reply.header.error == nil { check(reply.header.zxid) }
         }
         return true
     }
