@@ -8,6 +8,8 @@ public struct DigestRequests: Sendable {
     @usableFromInline var waiting: [ConnectionID] = []
     @usableFromInline var running: [ConnectionID] = []
 
+    public init() {}
+
     /// Whether a job should begin.
     @inlinable public var hasWork: Bool { !waiting.isEmpty && running.isEmpty }
 
