@@ -14,10 +14,12 @@ public protocol ListedRunFiles: RunFiles {
 }
 
 /// The system refused to read a file.
-public struct UnreadableFile: Error, Hashable, Sendable {
+public struct UnreadableFile: Error, Hashable, Sendable, CustomStringConvertible {
     public let reason: String
 
     public init(_ reason: String) { self.reason = reason }
+
+    public var description: String { reason }
 }
 
 /// A history file is missing, or its bytes are not what was written.
