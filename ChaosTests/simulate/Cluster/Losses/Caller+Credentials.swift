@@ -73,9 +73,8 @@ extension Caller where World == Simulation {
                 but: "n\(node + 1) accepts that of \(key.status.name)")
         }
         guard isStored else { return }
-        let body: JSONValue = ["name": .text(key.status.name), "key": .text(key.status.key.digits)]
-        let order: Request = Request("POST", "/admin/v1/keys/confirm", body).toAdminPort()
-        _ = try decode(try call(order)) { $0 }
+        let confirmation = KeyConfirmation(name: key.status.name, key: key.status.key)
+        _ = try ask(AdminRoutes.confirmKey(confirmation))
         let status: Int = try call(Request(.ownUser).with(key.text)).status
         guard status >= 300 else { return }
         cluster.reportOnce(

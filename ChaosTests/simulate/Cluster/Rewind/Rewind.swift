@@ -157,8 +157,8 @@ struct Rewind: Caller {
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices { cluster.nodes[node].disk = VirtualDisk() }
         cluster.isFounding = true
-        try startAll()
         cluster.forgetGivenIDs()
+        try startAll()
         try checkNewCluster(after: lost)
         try checkBackups(continuing: nil, not: backup)
     }
