@@ -94,11 +94,13 @@ class DeletedChats(unittest.TestCase):
         cursor = self.ben.call("GET", "/v1/chats")["cursor"]
         self.key.call("DELETE", f"/v1/chats/{chat}")
         self.assertEqual(self.await_leave(chat)["external"]["chat"], "freed-order")
-        for _ in attempts("a reset of the list"):
+        for _ in attempts("disks without the external id"):
             self.cluster.control("storage", "purge")
-            page = self.ben.call("GET", f"/v1/chats?cursor={cursor}")
-            if page.get("reset"):
+            if not files_with(self.cluster, b"freed-order"):
                 break
+        page = self.ben.call("GET", f"/v1/chats?cursor={cursor}")
+        self.assertFalse(page.get("reset"))
+        self.assertIn(chat, [change.get("chat") for change in page["changes"]])
         self.assertEqual(page["chats"], [])
         self.assertEqual(self.key.error("DELETE", f"/v1/chats/{chat}"), "not_found")
         repeat = self.cluster.control("chat", "delete", chat, "--accept-loss")

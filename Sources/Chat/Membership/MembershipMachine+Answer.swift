@@ -132,7 +132,7 @@ extension MembershipMachine {
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {
         // A log index from before a restore may belong to a lost entry, so the list is incomplete.
-        let updates = since < restores.index ? nil : users[index].updates.after(since)
+        let updates = since < restores.index ? nil : users[index].missedUpdates(after: since)
         return UserUpdateList(
             through: applied.index, updates ?? [], isComplete: updates != nil)
     }

@@ -27,6 +27,8 @@ public struct UserExtras: Sendable {
     var data = OwnData()
     /// The latest changes of which the user's devices must learn, for those that are offline.
     var updates = UserUpdates()
+    /// The departures that were moved out of `updates` when their chats were freed.
+    private(set) var freedDepartures: FreedDepartures = FreedDepartures()
     /// `privacy` and `keyPackages` are encoded by `UserState`, not by this type.
     var privacy = UserPrivacy()
     @OnHeap var keyPackages: UserKeyPackages?
@@ -40,7 +42,18 @@ public struct UserExtras: Sendable {
         formerChats.append(chat)
     }
 
-    mutating func forgetDepartures() { formerChats = [] }
+    /// Records that the user left a chat, which is now freed, at this log index.
+    public mutating func recordDeparture(fromFreed chat: ChatID, at index: LogIndex) {
+        let departure = FreedDepartures.Departure(index: index, chat: chat)
+        if let dropped: LogIndex = freedDepartures.add(departure) {
+            updates.forget(through: dropped)
+        }
+    }
+
+    mutating func forgetDepartures() {
+        formerChats = []
+        freedDepartures = FreedDepartures()
+    }
 
     mutating func forgetDeparture(from chat: ChatID) {
         formerChats = formerChats.filter { $0 != chat }
@@ -51,7 +64,8 @@ extension UserExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         let former: [ChatID]? = formerChats.isEmpty ? nil : formerChats
         writer.write(added: .formerChats, former, before: about)
-        status.encode(into: &writer)
+        let freed: FreedDepartures? = freedDepartures.isEmpty ? nil : freedDepartures
+        writer.write(added: .freedDepartures, freed, before: status)
         // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: exemptChats.isEmpty ? nil : exemptChats)
         writer.writeOptional(revoked) { $0.write($1.index, $1.at, $1.lastIssued) }
@@ -65,7 +79,9 @@ extension UserExtras: ByteCodable {
         (former, about) = try reader.read(added: .formerChats)
         formerChats = former ?? []
         try reader.expect(formerChats.count <= Self.formerChatsMaximum, "number of former chats")
-        status = try Optional<UserStatus>(from: &reader)
+        let later: (FreedDepartures?, UserStatus?) = try reader.read(added: .freedDepartures)
+        freedDepartures = later.0 ?? FreedDepartures()
+        status = later.1
         exemptChats = try reader.readAddition() ?? []
         try reader.expect(exemptChats.isAscending, "order of exempt chats")
         revoked = try reader.readOptional { (reader) throws(DecodeFailure) in

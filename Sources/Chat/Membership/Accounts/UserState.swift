@@ -89,13 +89,20 @@ struct UserState: Sendable {
 
     mutating func recordDeparture(from chat: ChatID) { extras[0].recordDeparture(from: chat) }
 
-    /// Drops the records of the user's departure from a chat that is freed.
+    /// Keeps of a freed chat only what a device that was away needs, in a compact form.
     mutating func forget(freed chat: ChatID) {
         if formerChats.contains(chat) { extras[0].forgetDeparture(from: chat) }
         let left: UserUpdate = .left(chat)
-        if let place: Int = extras[0].updates.all.firstIndex(where: { $0.update == left }) {
-            extras[0].updates.forget(through: place)
+        // A change would give the account its own copy of the shared `extras`.
+        guard extras[0].updates.all.contains(where: { $0.update == left }) else { return }
+        if let index: LogIndex = extras[0].updates.removeDeparture(from: chat) {
+            extras[0].recordDeparture(fromFreed: chat, at: index)
         }
+    }
+
+    /// What a device has missed since this log index; nil if it must load its lists anew.
+    func missedUpdates(after index: LogIndex) -> [UserUpdate]? {
+        extras[0].updates.after(index, with: extras[0].freedDepartures)
     }
 
     mutating func addChat(_ chat: ChatID) {

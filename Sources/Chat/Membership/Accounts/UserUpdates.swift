@@ -15,24 +15,44 @@ struct UserUpdates: Sendable {
         if let present = all.firstIndex(where: { $0.update.subject == subject }) {
             all.remove(at: present)
         } else if all.count == MembershipBounds.updatesMaximum {
-            forgottenThrough = all.removeFirst().index
+            let oldest: LogIndex = all.removeFirst().index
+            forget(through: oldest)
         }
         all.reserveOneMore()
         all.append((index, update))
     }
 
-    /// Drops the update at this place in `all`, and all that are no newer. A device that has missed
-    /// it then loads its lists anew.
-    mutating func forget(through place: Int) {
-        let last: LogIndex = all[place].index
-        forgottenThrough = max(forgottenThrough, last)
-        all = all.filter { $0.index > last }
+    /// Removes the update that the user has left the chat, and returns its index.
+    mutating func removeDeparture(from chat: ChatID) -> LogIndex? {
+        let left: UserUpdate = .left(chat)
+        guard let place: Int = all.firstIndex(where: { $0.update == left }) else { return nil }
+        let index: LogIndex = all[place].index
+        // Unlike `remove`, this gives the memory back.
+        all = all.filter { $0.update != left }
+        return index
     }
 
-    /// The updates after `index`, in order; nil if some may be missing.
-    func after(_ index: LogIndex) -> [UserUpdate]? {
+    /// Records that an update with this index was dropped.
+    mutating func forget(through index: LogIndex) {
+        forgottenThrough = max(forgottenThrough, index)
+    }
+
+    /// The updates and departures after `index`, in order; nil if some may be missing, or if they
+    /// are too many for one answer.
+    func after(_ index: LogIndex, with freed: FreedDepartures) -> [UserUpdate]? {
         guard index >= forgottenThrough else { return nil }
-        return all[all.indices.lowerBound { all[$0].index <= index }...].map(\.update)
+        var next: Int = all.indices.lowerBound { all[$0].index <= index }
+        guard !freed.isEmpty else { return all[next...].map(\.update) }
+        var found: [UserUpdate] = []
+        for departure in freed.all where departure.index > index {
+            while next < all.count, all[next].index <= departure.index {
+                found.append(all[next].update)
+                next += 1
+            }
+            found.append(.left(departure.chat))
+        }
+        for place in next..<all.count { found.append(all[place].update) }
+        return found.count <= MembershipBounds.updatesMaximum ? found : nil
     }
 }
 

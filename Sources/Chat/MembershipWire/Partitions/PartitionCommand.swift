@@ -26,8 +26,8 @@ public enum PartitionCommand: Hashable, Sendable {
     /// as a user's blocks or a chat's bans.
     case makeRoom(in: LimitedList, deleted: [UserID])
     /// A message group has freed these deleted chats. Each membership group drops its records of
-    /// them, and what its accounts say of them. It refuses while one of the chats has changes in
-    /// the outbox.
+    /// them, and packs its accounts' departures from them. It refuses while one of the chats has
+    /// changes in the outbox.
     case freeChats([FreedChat])
 
     /// Whether a node may send the command again when its outcome is unknown.

@@ -30,6 +30,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case frozenChat = 20
     /// In a message group's erasures: the deleted chats of which it has kept only the ids.
     case freedChats = 30
+    /// In an account: the user's departures from freed chats.
+    case freedDepartures = 31
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

@@ -54,6 +54,13 @@ struct DeletedChatTests {
         try cluster.lookUp(.partition(.chats(of: user)))
     }
 
+    /// Nil if a device with the oldest cursor would get a reset.
+    private mutating func missedUpdates(of user: UserID) throws -> [UserUpdate]? {
+        let answer: MembershipAnswer = try cluster.lookUp(.updates(of: user, since: LogIndex(1)))
+        guard case .updates(let list) = answer, list.isComplete else { return nil }
+        return list.updates
+    }
+
     @Test("is for the owner, ends all memberships, and leaves no text", arguments: [0, 3])
     mutating func byOwner(splitsCount: Int) throws {
         let chat = try create(.createGroup(group))
@@ -103,6 +110,8 @@ struct DeletedChatTests {
         for chat in ids { #expect(try delete(chat) == true) }
         try cluster.settle()
         let freed: [FreedChat] = ids.map { FreedChat($0, formerMembers: users) }
+        let missed: [UserUpdate]? = try missedUpdates(of: users[1])
+        #expect(missed?.contains(.left(ids[0])) == true)
         #expect(try cluster.decide(.partition(.freeChats(freed))) == .recorded)
         try split(1)
         for place in cluster.groups.indices {
@@ -111,6 +120,9 @@ struct DeletedChatTests {
             let bytes = cluster.machines[place].snapshot.encode().array
             #expect(bytes.firstRange(of: Array("order-1".utf8)) == nil)
         }
+        // A device that was away keeps its cursor, and learns the same as before.
+        let missedLater: [UserUpdate]? = try missedUpdates(of: users[1])
+        #expect(missedLater.map { Set($0) } == missed.map { Set($0) })
         let same = MembershipCommand.app(.createGroup(group, external: "order-5", time: nil))
         #expect(try create(same) == kept)
         #expect(try cluster.decide(command(.delete, in: ids[0])) == .refused(.notFound))

@@ -79,6 +79,13 @@ struct AddedFieldTests {
         return Stored(extras)
     }
 
+    private static var freedDeparture: Stored<UserExtras> {
+        var extras = UserExtras()
+        extras.recordDeparture(fromFreed: ChatID(2), at: LogIndex(300))
+        extras.recordDeparture(fromFreed: ChatID(5), at: LogIndex(200))
+        return Stored(extras)
+    }
+
     private static var blockedStranger: Stored<FriendList> {
         var friends = FriendList()
         friends.block(UserID(2), asStranger: true)
@@ -107,6 +114,7 @@ struct AddedFieldTests {
         case .suspendedKey: (suspendedKey, .eighth)
         case .frozenChat: (GroupSettings(isFrozen: true), .eighth)
         case .freedChats: (FreedChatSnapshot(), .eighth)
+        case .freedDepartures: (freedDeparture, .eighth)
         }
     }
 
