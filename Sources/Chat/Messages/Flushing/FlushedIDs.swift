@@ -18,10 +18,14 @@ struct FlushedIDs: Sendable {
         /// Four bytes for each id, ascending. They stay bytes, so that the event loop need not
         /// decode what a worker has made.
         var hashes = Bytes()
+        /// False for the oldest entries of a chat with too many ids. They have no hashes, so every
+        /// search reads them.
+        var isIndexed = true
 
         var entriesCount: UInt64 { last.rawValue - after.rawValue }
 
         fileprivate func contains(_ hash: UInt32) -> Bool {
+            guard isIndexed else { return true }
             let count = hashes.count / 4
             return hashes.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Bool in
                 let place = (0..<count).lowerBound {
@@ -35,6 +39,8 @@ struct FlushedIDs: Sendable {
 
     /// A segment ends with the chunk that reaches this many entries. A retry reads one segment.
     static let segmentEntriesMaximum: UInt64 = 8_192
+    /// The size of one chat's hashes: three million ids, or 18 a second for two days.
+    static let hashBytesMaximum = 12 << 20
     /// A shorter last segment is made anew with the entries after it, so that many small flushes do
     /// not leave as many segments.
     private static let segmentEntriesMinimum: UInt64 = 1_024
@@ -42,7 +48,7 @@ struct FlushedIDs: Sendable {
     /// The index has all entries from this time on, up to `head`.
     private(set) var since: WallTime
     /// Ascending.
-    var segments: [Segment] = []
+    private(set) var segments: [Segment] = []
 
     init(since: WallTime) { self.since = since }
 
@@ -61,6 +67,19 @@ struct FlushedIDs: Sendable {
         return segments.filter { $0.contains(hash) }
     }
 
+    /// Adds newer segments, and drops the oldest hashes if there are too many.
+    mutating func append(_ added: [Segment]) {
+        segments += added
+        var bytesCount = 0
+        for index in segments.indices.reversed() {
+            bytesCount += segments[index].hashes.count
+            guard bytesCount > Self.hashBytesMaximum else { continue }
+            var rest = segments[index]
+            (rest.after, rest.hashes, rest.isIndexed) = (segments[0].after, Bytes(), false)
+            return segments.replaceSubrange(0...index, with: [rest])
+        }
+    }
+
     /// The part to keep when newer entries are added, and those before `time` are no longer needed.
     func trimmed(before time: WallTime) -> FlushedIDs {
         var kept = FlushedIDs(since: max(since, time))
@@ -73,10 +92,12 @@ struct FlushedIDs: Sendable {
 }
 
 extension FlushedIDs.Segment: ByteCodable {
-    func encode(into writer: inout ByteWriter) { writer.write(after, last, time, hashes) }
+    func encode(into writer: inout ByteWriter) {
+        writer.write(after, last, time, hashes, isIndexed)
+    }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (after, last, time, hashes) = try reader.readFields()
+        (after, last, time, hashes, isIndexed) = try reader.readFields()
         // A slice would keep the command that came with it in memory.
         hashes = hashes.detached()
     }

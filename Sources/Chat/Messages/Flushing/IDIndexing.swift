@@ -18,12 +18,18 @@ struct IDIndexing: Sendable {
         var hashes: [UInt32] = []
         var open: FlushedIDs.Segment?
         var next = last
+        var bytesCount = 0
         while next > known.head {
             let end = next
             let scanned = try cursor.withChunk(at: end, load) {
                 (chunk) throws(DecodeFailure) in try scan(chunk, through: end)
             }
             var segment = open ?? FlushedIDs.Segment(after: end, last: end, time: scanned.time)
+            guard bytesCount <= FlushedIDs.hashBytesMaximum else {
+                (segment.after, segment.isIndexed) = (known.head, false)
+                segments.append(segment)
+                break
+            }
             segment.after = max(scanned.after, known.head)
             hashes += scanned.hashes
             next = scanned.hasOlder ? .zero : scanned.after
@@ -33,6 +39,7 @@ struct IDIndexing: Sendable {
                 let bytes: [UInt8] = hashes.withUnsafeBytes { [UInt8]($0) }
                 segment.hashes = Bytes(bytes)
                 segments.append(segment)
+                bytesCount += bytes.count
                 hashes = []
                 open = nil
             }
@@ -106,7 +113,7 @@ extension MessageMachine {
             var reader = ByteReader(result)
             let added: [FlushedIDs.Segment] = try reader.readList()
             var ids = indexing.known
-            ids.segments += added
+            ids.append(added)
             if indexing.timeline == timeline {
                 chats.flushedIDs.keep(ids, of: indexing.history.chat)
             }
