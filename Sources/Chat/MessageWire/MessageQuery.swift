@@ -155,7 +155,9 @@ extension MessageQuery: ByteCodable {
             writer.write(tag: 8, chat, user, users, time)
         case .row(let chat, let user): writer.write(tag: 9, chat, user)
         case .start(let chat, let user): writer.write(tag: 10, chat, user)
-        case .search(let search): writer.write(tag: 11, search)
+        case .search(let search):
+            guard !search.cleared.isEmpty else { return writer.write(tag: 11, search) }
+            writer.write(tag: 234, search, search.cleared)
         case .totals(let users): writer.write(tag: 12, users)
         case .backlog(let name, let chat, let except): writer.write(tag: 13, name, chat, except)
         case .entries(let spans): writer.write(tag: 14, spans)
@@ -200,6 +202,10 @@ extension MessageQuery: ByteCodable {
         case 9: self = try reader.readCase(Self.row)
         case 10: self = try reader.readCase(Self.start)
         case 11: self = .search(try reader.read())
+        case 234:
+            var search = try Search(from: &reader)
+            search.cleared = try reader.readList()
+            self = .search(search)
         case 12: self = .totals(try reader.readList())
         case 13: self = try reader.readCase(Self.backlog)
         case 14: self = .entries(try reader.readList())

@@ -10,6 +10,9 @@ public struct Search: Hashable, Sendable, ByteCodable {
     /// Nil for the first page. For each later page, it is the previous page's `reached`.
     public var before: EntryPlace?
     public var limit: UInt16
+    /// The search leaves out what the user has cleared in these chats. Ascending. `MessageQuery`
+    /// encodes it, under a tag that needs `Feature.clearedInSearch`.
+    public var cleared: [ClearedChat] = []
 
     public init(user: UserID, words: Bytes, chat: ChatID?, before: EntryPlace?, limit: UInt16) {
         self.user = user

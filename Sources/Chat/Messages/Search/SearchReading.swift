@@ -82,9 +82,12 @@ struct SearchReading: EntryReading {
         throughChatAt place: Int, _ probe: WordProbe, _ load: ChunkLoader
     ) throws(FlushedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
         let (chat, flush, ranges) = (chats[place], indexed?.flush ?? 0, indexed?.answer[place])
-        var source = open[chat]
-        if source == nil { source = flushed.readable(chat, by: search.user, isByKey: isByKey) }
-        guard let source else { return nil }
+        var readable = open[chat]
+        if readable == nil { readable = flushed.readable(chat, by: search.user, isByKey: isByKey) }
+        let cleared = search.cleared.through(in: chat)
+        guard let whole = readable, cleared < whole.history.head else { return nil }
+        let source = ReadableChat(
+            history: whole.history, first: max(whole.first, cleared.next), kind: whole.kind)
         // The last entry that the search indexes cover. All later ones are candidates.
         let head = flushed.heldHead(of: chat, in: 0...flush) ?? source.history.flushedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)

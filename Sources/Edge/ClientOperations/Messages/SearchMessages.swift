@@ -33,10 +33,12 @@ struct SearchMessages: Operation {
     private static let invalidWords = ErrorReport.invalidField(
         "q", "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most")
 
-    private let search: Search
+    private var search: Search
     private let reader: ChatReader
     private let hasFewGroups: Bool
-    /// The user's cleared chats, once the chat list has been looked up.
+    private let canSkipCleared: Bool
+    private var partitions = PartitionID.everyPartition
+    /// The user's cleared chats, once they have been looked up.
     private var cleared: [ClearedChat]?
     /// The hits, while the chats that the user has cleared are looked up.
     private var found: SearchPage?
@@ -50,6 +52,7 @@ struct SearchMessages: Operation {
         }
         reader = request.chatReader
         hasFewGroups = request.messageGroupsCount <= Self.fewGroupsMaximum
+        canSkipCleared = request.format.has(.clearedInSearch)
         search = Search(
             user: request.user, words: words,
             chat: try query.number("chat").map(ChatID.init(rawValue:)),
@@ -58,9 +61,7 @@ struct SearchMessages: Operation {
     }
 
     func start() -> Step {
-        if let chat = search.chat { return reader.ask(.search(search), about: chat) }
-        return hasFewGroups
-            ? askGroups(of: PartitionID.everyPartition) : .ask(.lookUp(.chatList(of: search.user)))
+        search.chat != nil || hasFewGroups ? askGroups() : .ask(.lookUp(.chatList(of: search.user)))
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -73,26 +74,38 @@ struct SearchMessages: Operation {
         case .page(.found(let found)):
             guard !found.hits.isEmpty else { return show(found) }
             self.found = found
-            if let cleared { return showHits(after: cleared.through) }
+            if let cleared { return showHits(without: cleared) }
             let all = MembershipQuery.chatList(of: search.user)
             return .ask(.lookUp(search.chat.map { .settings(of: search.user, $0) } ?? all))
-        case .found(.settings(let settings)): return showHits { _ in settings.hiddenThrough }
+        case .found(.settings(let settings)):
+            guard let chat = search.chat else { return nil }
+            let cleared = [ClearedChat(chat: chat, through: settings.hiddenThrough)]
+            self.cleared = cleared
+            return showHits(without: cleared)
         case .found(.chatList(let list)):
             let cleared = list.cleared
             self.cleared = cleared
-            return found == nil ? askGroups(of: list.partitions) : showHits(after: cleared.through)
+            partitions = list.partitions
+            return found == nil ? askGroups() : showHits(without: cleared)
         default: return nil
         }
     }
 
-    private func askGroups(of partitions: [PartitionID]) -> Step {
-        .ask(.merged(.search(search), partitions: [partitions]))
+    private func askGroups() -> Step {
+        if let chat = search.chat { return reader.ask(.search(search), about: chat) }
+        return .ask(.merged(.search(search), partitions: [partitions]))
     }
 
-    /// Leaves out the hits that the user has cleared.
-    private mutating func showHits(after cleared: (ChatID) -> SequenceNumber) -> Step? {
+    /// Leaves out the hits that the user has cleared. Thousands of them may follow, so the search
+    /// is then repeated with the cleared positions. Most searches meet none, and omit them.
+    private mutating func showHits(without cleared: [ClearedChat]) -> Step? {
         guard var found = found.take() else { return nil }
-        found.hits.removeAll { $0.entry.seq <= cleared($0.chat) }
+        let count = found.hits.count
+        found.hits.removeAll { $0.entry.seq <= cleared.through(in: $0.chat) }
+        if found.hits.count < count, found.reached != nil, canSkipCleared, search.cleared.isEmpty {
+            search.cleared = cleared
+            return askGroups()
+        }
         return show(found)
     }
 

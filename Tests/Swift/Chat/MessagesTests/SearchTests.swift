@@ -21,6 +21,21 @@ struct SearchTests {
         return pages
     }
 
+    @Test(arguments: [0, 3, 5, 9] as [UInt64], [false, true])
+    func `leaves out what the user has cleared`(through: UInt64, isFlushed: Bool) throws {
+        var group = try TestGroup(users: [1])
+        for _ in 2...5 { _ = try group.post("ferry", by: 1) }
+        try group.restart(isFlushed: isFlushed)
+        var search = Search(user: UserID(1), words: "ferry", chat: nil, before: nil, limit: 30)
+        search.cleared = [ClearedChat(chat: TestGroup.chat, through: SequenceNumber(through))]
+        var found: [UInt64]?
+        if case .found(let page) = try group.ask(.search(search)) {
+            found = page.hits.map(\.entry.seq.rawValue)
+        }
+        let all: [UInt64] = [5, 4, 3, 2]
+        #expect(found == all.filter { $0 > through })
+    }
+
     @Test(arguments: [
         ("The FERRY leaves.", "leaves ferry", true), ("The ferry leaves", "ferry stays", false),
         ("ferryman", "ferry", true), ("the ferryman", "ferry the", false), ("ferry", "erry", false),

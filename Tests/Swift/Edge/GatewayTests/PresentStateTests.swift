@@ -170,6 +170,19 @@ struct PresentStateTests {
         #expect(try SearchAnswer(decoding: try body(on: client)).entries.map(\.seq.rawValue) == [3])
     }
 
+    @Test mutating func `a search that meets cleared hits is repeated past them`() throws {
+        let client = try call("/v1/search?q=hi&chat=4")
+        let hits = [3, 2].map { FoundEntry(chat: chat, entry: entry($0, from: ada, "hi")) }
+        rig.answer(.page(.found(SearchPage(hits: hits, reached: hits[1].place))))
+        var settings = ChatSettings()
+        settings.hiddenThrough = SequenceNumber(2)
+        rig.answer(.found(.settings(settings)))
+        rig.answer(.page(.found(SearchPage(hits: [hits[0]], reached: nil))))
+        rig.answer(.found(.profiles([])))
+        let page = try SearchAnswer(decoding: try body(on: client))
+        #expect(page.entries.map(\.seq.rawValue) == [3] && page.cursor == nil)
+    }
+
     @Test(arguments: [4, 256])
     mutating func `a search looks up the chat list once, and first if there are many groups`(
         groupsCount: Int
