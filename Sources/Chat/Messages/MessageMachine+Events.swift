@@ -50,10 +50,10 @@ extension MessageMachine {
             if !update.members.isEmpty { events.append(.threadChanged(update)) }
         case .repliesChanged(let replies):
             let rules = self.rules
-            let update: ThreadUpdate? = chats.withChat(replies.chat) { state, _ in
-                state.update(after: replies, under: rules, where: isHere)
+            let found: [DeliveryEvent]? = chats.withChat(replies.chat) { state, _ in
+                state.events(after: replies, under: rules, where: isHere)
             }
-            if let update { events.append(.threadChanged(update)) }
+            events += found ?? []
         case .deleted(let chat, _, let members):
             let here = members.filter(isHere)
             if !here.isEmpty { events.append(.deleted(chat: chat, members: here)) }

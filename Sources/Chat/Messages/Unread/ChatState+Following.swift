@@ -126,18 +126,24 @@ extension ChatState {
                     chat: chat, thread: first, isAfterReading: isAfterReading, members: [counts])))
     }
 
-    /// What is unread now for the members on one node whom the change affects; nil if there are
-    /// none. `isHere` says whether a user is connected to that node.
-    func update(
+    /// What is unread now for the members on one node whom the change affects. `isHere` says
+    /// whether a user is connected to that node.
+    func events(
         after change: ChangedReplies, under rules: MessageRules, where isHere: (UserID) -> Bool
-    ) -> ThreadUpdate? {
+    ) -> [DeliveryEvent] {
         var told: [ThreadUpdate.Member] = []
+        var late: [Mark] = []
         for member in readers.indices where isHere(readers[member]) {
             guard members[member].isAffected(by: change) else { continue }
             told.append(unread(of: member, in: change.thread, under: rules))
+            if rules.has(.lateReplies), members[member].isToldLate(of: change, at: head) {
+                late.append(Mark(chat: chat, user: readers[member], read: members[member].read))
+            }
         }
-        guard !told.isEmpty else { return nil }
-        return ThreadUpdate(chat: chat, thread: change.thread, isAfterReading: false, members: told)
+        guard !told.isEmpty else { return [] }
+        let update = ThreadUpdate(
+            chat: chat, thread: change.thread, isAfterReading: false, members: told)
+        return late.isEmpty ? [.threadChanged(update)] : [.lateReply(late), .threadChanged(update)]
     }
 
     private func unread(
@@ -179,5 +185,14 @@ extension MemberState {
         guard let index = thread(change.thread) else { return false }
         if let added = change.firstAdded, threads[index].last >= added { return true }
         return change.hasReply(by: user) || threads[index].position.read < change.lastAmended
+    }
+
+    /// A device takes a thread's unread count as the sign that the chat's newest message is a reply
+    /// that is relevant to its user, and shows that reply in the chat list. That fails if the chat
+    /// has moved on since the reply, or the member has read it already.
+    fileprivate func isToldLate(of change: ChangedReplies, at head: SequenceNumber) -> Bool {
+        guard let added = change.firstAdded, let index = thread(change.thread) else { return false }
+        let last = threads[index].last
+        return last >= added && (last < head || threads[index].position.read >= last)
     }
 }

@@ -110,6 +110,27 @@ struct ThreadPositionTests {
         #expect(unreadCounts(connected: [1, 3]) == [4, 3])
     }
 
+    @Test(arguments: [ClusterFormat.seventh, .eighth])
+    func `counts that follow a later entry come after a frame without counts`(
+        format: ClusterFormat
+    ) throws {
+        var group = try begun()
+        group.rules.version = MachineRules.newestVersion(in: format)
+        group.machine.follow(group.rules)
+        try group.write(by: 2, in: 2)
+        let change = try #require(group.changes.last)
+        func lateUsers(in group: TestGroup) -> [UInt64] {
+            var events: [DeliveryEvent] = []
+            group.machine.addEvents(of: change, where: { _ in true }, to: &events)
+            guard case .lateReply(let marks)? = events.first else { return [] }
+            return marks.map(\.user.rawValue)
+        }
+        #expect(lateUsers(in: group).isEmpty)
+        try group.write(by: 3)
+        let expected: [UInt64] = format == .eighth ? [1] : []
+        #expect(lateUsers(in: group) == expected)
+    }
+
     @Test func `a cached list of chats knows which of them have threads`() throws {
         var group = try begun()
         try group.lengthenLists(of: [1])
