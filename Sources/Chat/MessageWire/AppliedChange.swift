@@ -13,11 +13,8 @@ public enum AppliedChange: Hashable, Sendable {
     case marked(Mark, left: UnreadCounts, hasReceipt: Bool)
     /// All positions that one command has moved in a large chat.
     case receipts(chat: ChatID, [Mark])
-    /// A member has read, followed or unfollowed a thread.
+    /// Some members' unread counts or read positions in a thread have changed.
     case threadChanged(ThreadUpdate)
-    /// What a thread's followers have unread may have changed. Its events show the present state,
-    /// so they must come after the events of all commands that the machine has applied.
-    case repliesChanged(ChangedReplies)
     /// A deletion, an erasure or an edit of mentions may have lowered the unread counts of these
     /// members. The marks name the members and their read positions, which have not moved. No frame
     /// is sent for this effect: it serves to correct the badges of push notifications. `author` has

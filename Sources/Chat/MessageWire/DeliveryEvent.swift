@@ -13,10 +13,6 @@ public enum DeliveryEvent: Hashable, Sendable {
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
-    /// The counts that follow are about a reply that these members' devices cannot identify. They
-    /// get a frame without counts first, so that they fetch the chat's row. The marks have their
-    /// read positions. Needs `Feature.lateReplies`.
-    case lateReply([Mark])
     /// Positions in one large chat moved forward. `readers` are the members who get receipts, and
     /// `membersCount` is the size of the chat.
     case receipts([Mark], readers: [UserID], membersCount: UInt16)
@@ -60,7 +56,6 @@ extension DeliveryEvent: ByteCodable {
         static let threadChanged: UInt8 = 2
         static let receipts: UInt8 = 3
         static let deleted: UInt8 = 180
-        static let lateReply: UInt8 = 234
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -70,7 +65,6 @@ extension DeliveryEvent: ByteCodable {
         case .marked(let mark, let left, let others, let membersCount):
             writer.write(tag: Tag.marked, mark, left, others, membersCount)
         case .threadChanged(let update): writer.write(tag: Tag.threadChanged, update)
-        case .lateReply(let marks): writer.write(tag: Tag.lateReply, marks)
         case .receipts(let marks, let readers, let membersCount):
             writer.write(tag: Tag.receipts, marks, readers, membersCount)
         case .deleted(let chat, let members): writer.write(tag: Tag.deleted, chat, members)
@@ -93,7 +87,6 @@ extension DeliveryEvent: ByteCodable {
                 removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
         case Tag.threadChanged: self = .threadChanged(try reader.read())
-        case Tag.lateReply: self = .lateReply(try reader.readList())
         case Tag.receipts: self = try reader.readCase(Self.receipts)
         case Tag.deleted: self = try reader.readCase(Self.deleted)
         case let tag: throw reader.unknown("message effect", tag: tag)
@@ -107,7 +100,6 @@ extension DeliveryEvent: ByteCodable {
             entry.encodedBytesEstimate + readers.count * 8 + 32
         case .marked(_, _, let others, _): 64 + others.count * 8
         case .threadChanged(let update): 32 + update.members.count * 56
-        case .lateReply(let marks): 16 + marks.count * 48
         case .receipts(let marks, let readers, _): 16 + marks.count * 48 + readers.count * 8
         case .deleted(_, let members): 16 + members.count * 8
         }

@@ -59,21 +59,20 @@ extension ChatState {
             recordMessage(by: post.sender, at: lifetime?.start ?? entry.time)
         }
         changedAt = position.index
-        let first = lifetime.flatMap { recordRecipients(of: post, lasting: $0, in: thread, rules) }
+        let followers = lifetime.map { recordRecipients(of: post, lasting: $0, in: thread, rules) }
         let outcome = announceMessage(
             by: post.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
-        if let first {
-            let change = ChangedReplies(chat: chat, thread: first, added: head, by: post.sender)
-            effects.append(.repliesChanged(change))
-        }
+        announce(
+            thread?.first, to: followers ?? [], isAfterReading: false, under: rules, into: &effects)
         return outcome
     }
 
     /// Records the newest message for unread counts and mentions. If it is a reply in a thread,
-    /// this returns the thread's first message.
+    /// this returns the indexes in `members` of its sender and of the members to whom it is
+    /// relevant.
     private mutating func recordRecipients(
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
-    ) -> SequenceNumber? {
+    ) -> [Int] {
         let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
         if post.body.hasMentions {
             // A mention does not count for users who have blocked the sender.
@@ -86,9 +85,8 @@ extension ChatState {
             recordLifetime(lifetime, of: head, rules.expiry)
         }
         recordUnread(message, under: rules)
-        guard let thread, message.thread != nil else { return nil }
-        recordReply(message, in: thread, under: rules)
-        return thread.first
+        guard let thread, message.thread != nil else { return [] }
+        return recordReply(message, in: thread, under: rules)
     }
 
     /// Checks a message with a new id. Returns its thread, if it is a reply.

@@ -22,10 +22,6 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         /// Whether the subscriber's request is unanswered. If so, it gets a batch, even an empty
         /// one, as soon as this leader has applied the log up to its cursor.
         var awaitsAnswer = true
-        /// Effects up to `cursor` that show the present state, and whose events the node lacks.
-        var postponed: [Machine.Effect] = []
-
-        func lacksEvents(through index: LogIndex) -> Bool { cursor < index || !postponed.isEmpty }
     }
 
     /// A batch ends with the entry that reaches this size. A frame between nodes may hold far more.
@@ -178,9 +174,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// Sets `shared` if all subscribers have reached `cursor`, and clears it otherwise.
     private mutating func shareCursor(_ cursor: LogIndex, visited: [NodeID]) {
         if shared != nil {
-            let isBehind = visited.contains {
-                subscribers[$0]?.lacksEvents(through: cursor) == true
-            }
+            let isBehind = visited.contains { subscribers[$0]?.cursor ?? cursor < cursor }
             if isBehind { unshareCursor(except: visited) }
         } else if subscribers.values.allSatisfy({ $0.cursor == cursor && $0.sentThrough != nil }) {
             shared = nextDeadline.map { (cursor, $0) }
@@ -281,14 +275,14 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             // Events for this node need no encoding.
             var events = DeliveredEvents<Machine>(
                 stream: stream, from: subscriber.sentThrough, expecting: expected)
-            gather(positions, for: users, applied, machine, &subscriber.postponed, into: &events)
+            gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.batch.through
             batch = .here(events.batch)
         } else {
             var events = EncodedEvents<Machine>(
                 stream: stream, from: subscriber.sentThrough, expecting: expected)
-            gather(positions, for: users, applied, machine, &subscriber.postponed, into: &events)
+            gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
             // In a large cluster, reports of progress would be most of a node's frames. So they may
@@ -300,48 +294,28 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         (subscriber.sentThrough, subscriber.awaitsAnswer) = (subscriber.cursor, false)
         // The next loop iteration sends what did not fit.
         subscriber.nextProgress =
-            subscriber.lacksEvents(through: applied) ? turn.now : turn.nextProgress
+            subscriber.cursor < applied ? turn.now : turn.nextProgress
         return batch
     }
 
-    /// Collects the events for these users, up to the size of a batch. A batch never ends between
-    /// two events of one log index, except for those that show the present state. These come last,
-    /// because a device would otherwise get a later state before an earlier one.
+    /// Collects the events for these users, up to the size of a batch. A batch never ends
+    /// between two events of one log index.
     private mutating func gather(
         _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
-        _ machine: borrowing Machine, _ postponed: inout [Machine.Effect],
-        into events: inout some EventCollecting<Machine>
+        _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
-        var through = applied
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
-            if Machine.showsPresentState(recent[position].effect) {
-                postponed.append(recent[position].effect)
-            } else {
-                events.collect(&recent[position], from: machine) { users[$0] != nil }
-            }
-            if isFull(count: events.count, bytes: events.bytes),
-                position + 1 == recent.count || recent[position + 1].index > index
-            {
-                through = index
-                break
+            events.collect(&recent[position], from: machine) { users[$0] != nil }
+            let isFull =
+                events.count >= settings.batchEffectsMaximum
+                || events.bytes >= Self.batchBytesMaximum
+            if isFull, position + 1 == recent.count || recent[position + 1].index > index {
+                return events.end(through: index)
             }
         }
-        if !postponed.isEmpty {
-            postponed = Machine.merged(postponed)
-            // Even a full batch takes one, so that a busy stream does not hold them back for ever.
-            while through == applied, !postponed.isEmpty {
-                var effect = AppliedEffect(index: applied, effect: postponed.removeFirst())
-                events.collect(&effect, from: machine) { users[$0] != nil }
-                if isFull(count: events.count, bytes: events.bytes) { break }
-            }
-        }
-        events.end(through: through)
-    }
-
-    private func isFull(count: Int, bytes: Int) -> Bool {
-        count >= settings.batchEffectsMaximum || bytes >= Self.batchBytesMaximum
+        events.end(through: applied)
     }
 
     private func firstPosition(after cursor: LogIndex) -> Int {

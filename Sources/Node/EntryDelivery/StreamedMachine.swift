@@ -17,13 +17,6 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// Whether the events of `effect` may wait until something else is sent to their node.
     static func isDeferrable(_ effect: Effect) -> Bool
 
-    /// Whether the events of `effect` show the machine's present state, and not that at the
-    /// effect's log index. They then wait until their node has all other events.
-    static func showsPresentState(_ effect: Effect) -> Bool
-
-    /// Combines effects that show the present state, so that the same thing is not shown twice.
-    static func merged(_ effects: [Effect]) -> [Effect]
-
     /// Adds the effect's events for one node. `isHere` says whether a user is connected to that
     /// node.
     func addEvents(of effect: Effect, where isHere: (UserID) -> Bool, to events: inout [Event])
@@ -51,7 +44,7 @@ extension MembershipEvent: StreamedEvent {
 extension MessageMachine: StreamedMachine {
     package static func isStreamed(_ effect: AppliedChange) -> Bool {
         switch effect {
-        case .appended, .deleted, .marked, .receipts, .threadChanged, .repliesChanged: true
+        case .appended, .deleted, .marked, .receipts, .threadChanged: true
         case .answered, .retracted: false
         }
     }
@@ -59,18 +52,8 @@ extension MessageMachine: StreamedMachine {
     package static func isDeferrable(_ effect: AppliedChange) -> Bool {
         switch effect {
         case .appended, .deleted: false
-        case .marked, .receipts, .threadChanged, .repliesChanged, .answered, .retracted: true
+        case .marked, .receipts, .threadChanged, .answered, .retracted: true
         }
-    }
-
-    package static func showsPresentState(_ effect: AppliedChange) -> Bool {
-        if case .repliesChanged = effect { true } else { false }
-    }
-
-    package static func merged(_ effects: [AppliedChange]) -> [AppliedChange] {
-        var changes: [ChangedReplies] = []
-        for case .repliesChanged(let change) in effects { changes.append(change) }
-        return ChangedReplies.merged(changes).map { AppliedChange.repliesChanged($0) }
     }
 }
 extension MembershipMachine: StreamedMachine {
@@ -78,8 +61,6 @@ extension MembershipMachine: StreamedMachine {
 
     package static func isStreamed(_ effect: MembershipEffect) -> Bool { true }
     package static func isDeferrable(_ effect: MembershipEffect) -> Bool { false }
-    package static func showsPresentState(_ effect: MembershipEffect) -> Bool { false }
-    package static func merged(_ effects: [MembershipEffect]) -> [MembershipEffect] { effects }
 
     package func addEvents(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool,

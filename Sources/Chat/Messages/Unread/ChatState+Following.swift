@@ -23,11 +23,13 @@ extension ChatState {
 
     /// Records the chat's newest message, a reply, for its author and for all members to whom it is
     /// relevant. Call it after its mentions are recorded.
+    ///
+    /// - Returns: the indexes of these members.
     mutating func recordReply(
         _ reply: RecentMessage, in thread: OpenThread, under rules: MessageRules
-    ) {
+    ) -> [Int] {
         let (writers, time) = (thread.replies.writers, entries.end.time)
-        var writer = 0
+        var (concerned, writer) = ([Int](), 0)
         for member in members.indices {
             let user = members[member].user
             while writer < writers.count, writers[writer] < user { writer += 1 }
@@ -46,8 +48,10 @@ extension ChatState {
                     MemberThread.FirstMention(author: author, followsAfter: beforeHead)
             }
             members[member].threads[index].record(reply, at: time, isOwn: isOwn)
+            concerned.append(member)
         }
         limitThreads()
+        return concerned
     }
 
     /// Records that a reply mentions a member. The newest entry is that reply, or an edit of it.
@@ -109,50 +113,36 @@ extension ChatState {
         }
         limitThreads()
         if let moved { return announce(moved, of: member, under: rules, into: &effects) }
-        announce(first, to: member, isAfterReading: false, under: rules, into: &effects)
+        announce(first, to: [member], isAfterReading: false, under: rules, into: &effects)
     }
 
-    /// Tells a member what is unread now.
+    /// Tells members what they have unread now.
     ///
     /// - Parameter first: the first message of the thread that has changed; nil for all threads.
     func announce(
-        _ first: SequenceNumber?, to member: Int, isAfterReading: Bool, under rules: MessageRules,
+        _ first: SequenceNumber?, to told: [Int], isAfterReading: Bool, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
-        let counts = unread(of: member, in: first ?? .zero, under: rules)
+        guard !told.isEmpty else { return }
+        let states = told.map { member in
+            let concerns = concerns(of: member, under: rules)
+            return ThreadUpdate.Member(
+                user: members[member].user, read: members[member].read,
+                left: concerns.unread.counts,
+                state: concerns.state(of: first ?? .zero, followsByDefault: kind == .direct))
+        }
         effects.append(
             .threadChanged(
                 ThreadUpdate(
-                    chat: chat, thread: first, isAfterReading: isAfterReading, members: [counts])))
+                    chat: chat, thread: first, isAfterReading: isAfterReading, members: states)))
     }
 
-    /// What is unread now for the members on one node whom the change affects. `isHere` says
-    /// whether a user is connected to that node.
-    func events(
-        after change: ChangedReplies, under rules: MessageRules, where isHere: (UserID) -> Bool
-    ) -> [DeliveryEvent] {
-        var told: [ThreadUpdate.Member] = []
-        var late: [Mark] = []
-        for member in readers.indices where isHere(readers[member]) {
-            guard members[member].isAffected(by: change) else { continue }
-            told.append(unread(of: member, in: change.thread, under: rules))
-            if rules.has(.lateReplies), members[member].isToldLate(of: change, at: head) {
-                late.append(Mark(chat: chat, user: readers[member], read: members[member].read))
-            }
+    /// The members who have a position in the thread that begins at `first`, and have not read that
+    /// thread as far as `seq`.
+    func members(in first: SequenceNumber, before seq: SequenceNumber) -> [Int] {
+        members.indices.filter {
+            members[$0].thread(first) != nil && members[$0].read(in: first) < seq
         }
-        guard !told.isEmpty else { return [] }
-        let update = ThreadUpdate(
-            chat: chat, thread: change.thread, isAfterReading: false, members: told)
-        return late.isEmpty ? [.threadChanged(update)] : [.lateReply(late), .threadChanged(update)]
-    }
-
-    private func unread(
-        of member: Int, in first: SequenceNumber, under rules: MessageRules
-    ) -> ThreadUpdate.Member {
-        let concerns = concerns(of: member, under: rules)
-        return ThreadUpdate.Member(
-            user: members[member].user, read: members[member].read, left: concerns.unread.counts,
-            state: concerns.state(of: first, followsByDefault: kind == .direct))
     }
 
     /// If the chat has too many thread positions, drops those with the lowest `worth`: first the
@@ -176,23 +166,4 @@ extension ChatState {
     }
 
     private var beforeHead: SequenceNumber { SequenceNumber(head.rawValue - 1) }
-}
-
-extension MemberState {
-    /// Whether the member has written an added reply, one is relevant to the member, or the member
-    /// has not read the thread as far as an amended reply.
-    fileprivate func isAffected(by change: ChangedReplies) -> Bool {
-        guard let index = thread(change.thread) else { return false }
-        if let added = change.firstAdded, threads[index].last >= added { return true }
-        return change.hasReply(by: user) || threads[index].position.read < change.lastAmended
-    }
-
-    /// A device takes a thread's unread count as the sign that the chat's newest message is a reply
-    /// that is relevant to its user, and shows that reply in the chat list. That fails if the chat
-    /// has moved on since the reply, or the member has read it already.
-    fileprivate func isToldLate(of change: ChangedReplies, at head: SequenceNumber) -> Bool {
-        guard let added = change.firstAdded, let index = thread(change.thread) else { return false }
-        let last = threads[index].last
-        return last >= added && (last < head || threads[index].position.read >= last)
-    }
 }

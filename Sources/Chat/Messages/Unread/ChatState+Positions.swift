@@ -108,7 +108,7 @@ extension ChatState {
             hasReadAll(member) ? UnreadCounts() : concerns(of: member, under: rules).unread.counts
         effects.append(.marked(moved, left: left, hasReceipt: hasReceipt))
         guard moved.threadRead != nil, moved.threads != .likeRead else { return }
-        announce(moved.thread, to: member, isAfterReading: true, under: rules, into: &effects)
+        announce(moved.thread, to: [member], isAfterReading: true, under: rules, into: &effects)
     }
 
     /// Whether the member certainly has nothing unread, as after most read receipts.

@@ -46,13 +46,12 @@ extension Concerns {
     /// What is unread in the main conversation and all threads, without the counts of mentions.
     var unreadMessages: Tally {
         var tally = Tally()
-        let ignored = countRecent(after: member.unreadAfter, into: &tally) { _ in true }
-        if let older = member.main.older { count(older, of: nil, beside: ignored, into: &tally) }
-        for index in member.threads.indices where member.threads[index].mayHaveUnread {
-            guard let older = member.threads[index].position.older else { continue }
+        count(member.main, of: nil, into: &tally)
+        for thread in member.threads where thread.mayHaveUnread {
             let before = tally.counts.total
-            count(older, of: member.threads[index].first, beside: ignored, into: &tally)
-            if member.threads[index].hasDisplacedUnread, tally.counts.total > before {
+            count(thread.position, of: thread.first, into: &tally)
+            // Another unread thread was dropped to make room for this one, and is not counted.
+            if thread.hasDisplacedUnread, tally.counts.total > before {
                 tally.counts.hasMore = true
             }
         }
@@ -87,12 +86,7 @@ extension Concerns {
             return ThreadState(read: member.threadsRead, isFollowing: followsByDefault)
         }
         var tally = Tally()
-        if thread.mayHaveUnread {
-            let ignored = countRecent(after: thread.position.read, into: &tally) { $0 == first }
-            if let older = thread.position.older {
-                count(older, of: first, beside: ignored, into: &tally)
-            }
-        }
+        if thread.mayHaveUnread { count(thread.position, of: first, into: &tally) }
         let mentionsCount = thread.position.mentions.count(where: isPresent(mention:))
         return ThreadState(
             read: thread.position.read, unread: UInt64(tally.counts.total),
@@ -100,53 +94,36 @@ extension Concerns {
             isFollowing: thread.choice ?? (thread.isFollowed || followsByDefault))
     }
 
-    /// Counts the unread ones among the recent messages after `seq`, in one pass for all threads.
-    /// Returns those that would be unread if their authors were not blocked or erased.
-    ///
-    /// - Parameter isCounted: gets a thread's first message, or nil for the main conversation.
-    private func countRecent(
-        after seq: SequenceNumber, into tally: inout Tally,
-        in isCounted: (SequenceNumber?) -> Bool
-    ) -> [RecentMessage] {
-        var ignored: [RecentMessage] = []
-        for message in recent.messages(after: max(seq, hidden.cleared))
-        where isCounted(message.thread) {
-            var hasDisplacedUnread = false
-            if let first = message.thread {
-                guard let index = member.thread(first), message.seq <= member.threads[index].last
-                else { continue }
-                hasDisplacedUnread = member.threads[index].hasDisplacedUnread
-            }
-            guard member.hasUnread(message) else { continue }
-            if isPresent(message) {
+    /// Counts what is unread in the thread with this first message, or in the main conversation for
+    /// nil.
+    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
+    {
+        // The blocked and erased authors of recent messages that would otherwise be unread.
+        var ignored: [UserID] = []
+        let last = first.flatMap(member.thread).map { member.threads[$0].last }
+        for message in recent.messages(after: max(position.read, hidden.cleared)) {
+            if let last, message.seq > last { break }
+            guard message.thread == first else { continue }
+            if isUnread(message) {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)
-                // Another unread thread was dropped to make room for this one, and is not counted.
-                if hasDisplacedUnread { tally.counts.hasMore = true }
-            } else if !hears(message.author) {
-                ignored.append(message)
+            } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
+                ignored.append(message.author)
             }
         }
-        return ignored
+        if let older = position.older { count(older, beside: ignored, into: &tally) }
     }
 
-    /// Counts the older messages of the thread with this first message, or of the main conversation
-    /// for nil.
-    ///
-    /// - Parameter ignored: what `countRecent` has returned.
-    private func count(
-        _ all: OlderMessages, of first: SequenceNumber?, beside ignored: [RecentMessage],
-        into tally: inout Tally
-    ) {
+    /// - Parameter ignored: the blocked and erased authors of recent messages that would otherwise
+    ///   be unread.
+    private func count(_ all: OlderMessages, beside ignored: [UserID], into tally: inout Tally) {
         guard let older = presentPart(of: all) else { return }
         // A sum without an `author` mixes several authors. It may contain many messages of a
         // blocked sender who has no separate sum. It must not count in full, but must not hide
         // unread messages either. So it counts as one message, and sets `hasMore`.
         let mayCountHidden =
             older.sums.contains { $0.author == nil }
-            && ignored.contains { message in
-                message.thread == first && !all.sums.contains { $0.author == message.author }
-            }
+            && ignored.contains { user in !all.sums.contains { $0.author == user } }
         var count = older.count
         if mayCountHidden {
             count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })

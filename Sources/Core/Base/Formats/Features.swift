@@ -205,9 +205,6 @@ extension Feature {
     /// Nodes connect to each other with TLS and a pre-shared key, and other machines need TLS or a
     /// place in `trustedNetworks`. Before, all used plain text unless `tls.required` forbade it.
     @inlinable public static var keyedLinks: Self { Self(since: .eighth) }
-    /// A leader tells devices to fetch a chat's row if the counts for a reply follow later entries.
-    /// Before, nodes did not know that event.
-    @inlinable public static var lateReplies: Self { Self(since: .eighth) }
     /// A bot can be in many more chats than a person. Before, both had the same limit.
     @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if

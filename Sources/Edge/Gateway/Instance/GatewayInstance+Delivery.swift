@@ -42,10 +42,6 @@ extension GatewayInstance {
             push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
         case .receipts(let marks, let readers, let membersCount):
             receipts.add(marks, for: readers, membersCount: Int(membersCount), at: now.monotonic)
-        case .lateReply(let marks):
-            for mark in marks {
-                if let read = mark.read { push(.read(mark.chat, through: read), to: mark.user) }
-            }
         case .threadChanged(let update):
             for member in update.members { push(.thread(update, for: member), to: member.user) }
         case .deleted(let chat, let members):

@@ -86,64 +86,6 @@ struct ThreadPositionTests {
         #expect(try group.ringing(for: 3) == nil && group.listedThreads(of: 3) == [])
     }
 
-    @Test func `replies are counted once, and only for connected followers`() throws {
-        var group = try begun()
-        try group.write(by: 3, in: 2)
-        try group.write(3, by: 2, in: 2)
-        var changes: [ChangedReplies] = []
-        for case .repliesChanged(let change) in group.changes { changes.append(change) }
-        let merged = ChangedReplies.merged(changes)
-        try #require(changes.count == 4 && merged.count == 1)
-        func unreadCounts(connected: [UInt64]) -> [UInt64] {
-            var events: [DeliveryEvent] = []
-            group.machine.addEvents(
-                of: .repliesChanged(merged[0]), where: { connected.contains($0.rawValue) },
-                to: &events)
-            var counts: [UInt64] = []
-            for case .threadChanged(let update) in events {
-                counts += update.members.map { $0.state.unread }
-            }
-            return counts
-        }
-        #expect(unreadCounts(connected: []).isEmpty)
-        #expect(unreadCounts(connected: [1]) == [4])
-        #expect(unreadCounts(connected: [1, 3]) == [4, 3])
-    }
-
-    @Test(arguments: [ClusterFormat.seventh, .eighth])
-    func `counts that follow a later entry come after a frame without counts`(
-        format: ClusterFormat
-    ) throws {
-        var group = try begun()
-        group.rules.version = MachineRules.newestVersion(in: format)
-        group.machine.follow(group.rules)
-        try group.write(by: 2, in: 2)
-        let change = try #require(group.changes.last)
-        func lateUsers(in group: TestGroup) -> [UInt64] {
-            var events: [DeliveryEvent] = []
-            group.machine.addEvents(of: change, where: { _ in true }, to: &events)
-            guard case .lateReply(let marks)? = events.first else { return [] }
-            return marks.map(\.user.rawValue)
-        }
-        #expect(lateUsers(in: group).isEmpty)
-        try group.write(by: 3)
-        let expected: [UInt64] = format == .eighth ? [1] : []
-        #expect(lateUsers(in: group) == expected)
-    }
-
-    @Test func `a cached list of chats knows which of them have threads`() throws {
-        var group = try begun()
-        try group.lengthenLists(of: [1])
-        let query = MessageQuery.threads(
-            ThreadQuery(
-                TestGroup.shown(to: 1), chat: nil, isUnreadOnly: false, before: nil, limit: 50))
-        _ = group.machine.serve(query.encoded())
-        #expect(try group.machine.keptListBytes > 0 && group.listedThreads(of: 1) == [])
-        try group.write(by: 2, in: 2)
-        _ = group.machine.serve(query.encoded())
-        #expect(try group.listedThreads(of: 1) == [2])
-    }
-
     @Test func `in a direct chat both follow every thread`() throws {
         var group = try TestGroup.counting(users: [1, 2], kind: .direct)
         try group.write(by: 1)

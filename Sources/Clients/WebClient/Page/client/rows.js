@@ -80,7 +80,7 @@ export function rowAfterRead(read, row, replies) {
   return { row: { ...next, read: Math.max(read, row.read), ...NO_COUNTS, ...kept } };
 }
 
-function rowAfterCounts(frame, row, { user, mayBlock }) {
+function rowAfterCounts(frame, row, { mayBlock }) {
   const { read, unread, mentions = 0, replies_unread, replies_mentions, unread_more } = frame;
   // The counts of a frame include blocked senders and cleared messages.
   const mayBeTooHigh = unreadOf(frame) > 0 && (mayBlock() || row.hidden_through > 0);
@@ -89,10 +89,6 @@ function rowAfterCounts(frame, row, { user, mayBlock }) {
   const next = { ...rowAfterRead(read, row, []).row, ...counts, isLive: true };
   // Only this frame tells that the newest reply concerns the user.
   const reply = newestMessageOf(row);
-  // If replies arrive together, the frame may be about an earlier one, which the row lacks.
-  const hasNewReply = frame.thread_unread > 0 && unreadOf(frame) > unreadOf(row) && reply?.thread;
-  const isRelevant = () => frame.following !== false || mentionsUser(reply, user);
-  if (hasNewReply && (reply.thread !== frame.thread || !isRelevant())) return stale(next);
   if (frame.thread_unread > 0 && reply?.thread === frame.thread && !reply.deleted) {
     Object.assign(next, { preview: undefined, active: Math.max(activityTime(row), reply.time) });
   }

@@ -150,39 +150,6 @@ struct DeliveryTests {
         #expect(phone.positions(of: scene.chat) == [3])
     }
 
-    @Test("sends the counts of replies after the messages that they include", arguments: [1, 512])
-    func countsAfterReplies(batchSize: Int) throws {
-        var scene = try Scene { $0.delivery.batchEffectsMaximum = batchSize }
-        let leader = try #require(scene.cluster.leader(of: scene.group))
-        let home = try scene.cluster.follower(of: scene.group)
-        try scene.post(1...1, at: home)
-        var phone = try Phone(scene.persons[home], at: home, in: &scene.cluster)
-        var sender = try Phone(scene.persons[leader], at: leader, in: &scene.cluster)
-        // Three replies and then three messages, all in one loop iteration.
-        for number: UInt64 in 2...7 {
-            var draft = try MessageDraft(decoding: scene.cluster.draft(number, "\(number)"))
-            if number < 5 {
-                var extras = MessageExtras()
-                extras.thread = SequenceNumber(2)
-                draft.extras = extras
-            }
-            sender.say(
-                .send(SendFrame(id: .number(Int64(number)), chat: scene.chat, draft: draft)),
-                in: &scene.cluster)
-        }
-        scene.cluster.pass(.seconds(2))
-        try phone.read(&scene.cluster)
-        var entriesCount: UInt64 = 0
-        var lastState: ThreadState?
-        for frame in phone.frames {
-            if case .entry(_, let entry) = frame, entry.seq.rawValue > 2 { entriesCount += 1 }
-            guard case .change(_, .chat(let change)) = frame, change.thread != nil else { continue }
-            #expect(change.unread == entriesCount)
-            lastState = change.threadState
-        }
-        #expect(entriesCount == 6 && lastState?.unread == 3)
-    }
-
     @Test("becomes a gap for a node that is overtaken while it catches up")
     func gapWhileCatchingUp() throws {
         var scene = try Scene {

@@ -459,10 +459,6 @@ enum LargestSamples {
             Search(
                 user: user, words: bytes(Search.bytesMaximum), chat: chat, before: found.place,
                 limit: .max)),
-        .search(
-            FormatValues.with(Search(user: user, words: "a", chat: nil, before: nil, limit: .max)) {
-                $0.cleared = cleared
-            }),
         .totals(
             [CountedChats](
                 repeating: CountedChats(user: user, except: chats),
@@ -559,7 +555,6 @@ enum LargestSamples {
             members.map { Mark(chat: chat, user: $0.user, delivered: seq, read: seq) },
             readers: members.map(\.user), membersCount: .max),
         .deleted(chat: chat, members: members.map(\.user)),
-        .lateReply(members.map { Mark(chat: chat, user: $0.user, read: seq) }),
     ]
 
     // MARK: The coordination tree
