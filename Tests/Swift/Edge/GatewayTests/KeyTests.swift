@@ -4,6 +4,7 @@ import ClusterRequests
 import Credentials
 import Gateway
 import MembershipWire
+import Settings
 import Testing
 
 @Suite("Server keys on WebSockets")
