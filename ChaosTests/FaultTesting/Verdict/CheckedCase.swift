@@ -31,6 +31,11 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// History files from a history that a restore had abandoned, and history files whose copies
     /// each had a different bad block.
     case abandonedRunsSupplied, differentBlocksDamaged
+    /// Rounds in which ids of every kind were given out before or after a loss, and those in which
+    /// the hook got events.
+    case roundsAroundLosses, roundsWithEvents
+    /// Returns of all nodes to copies of their disks, and what a loss of any kind has really taken.
+    case returnsToCopies, lostUsers, lostLogOuts, lostKeyRevocations
     /// Acknowledged edits, deletions, reactions and pins, and files that were uploaded and sent.
     case amendments, uploads
 
@@ -108,6 +113,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case callsAfterDeletion, chatsReopened, entriesWithheld
     /// Texts and files of deleted chats that had to be on no disk.
     case purgedWithChats
+    /// Deleted chats that were found freed while the faults lasted.
+    case freedDuringFaults
 
     /// Requests to the bucket, and their faults.
     case bucketRequests, bucketRefusals, bucketHangs, unansweredChanges, wrongReads, droppedWrites

@@ -50,7 +50,7 @@ extension MembershipMachine {
         case .outbox(let last, let limit): return outbox(after: last, limit: Int(limit))
         case .counts:
             return .counts(
-                users: UInt64(users.count), chats: UInt64(chats.count),
+                users: UInt64(users.count), chats: UInt64(chats.keptCount),
                 outbox: UInt64(outboxCount))
         case .chatList(let user, let since, let seen):
             return chatList(of: user, since: since, seen: seen)
@@ -132,7 +132,7 @@ extension MembershipMachine {
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {
         // A log index from before a restore may belong to a lost entry, so the list is incomplete.
-        let updates = since < restores.index ? nil : users[index].updates.after(since)
+        let updates = since < restores.index ? nil : users[index].missedUpdates(after: since)
         return UserUpdateList(
             through: applied.index, updates ?? [], isComplete: updates != nil)
     }

@@ -110,6 +110,7 @@ extension NodeInstance {
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)
         }
         carryOut(wanted, at: moment)
+        moveRemovedHooks(at: moment)
         // `chatReconciler` repairs the data on which two groups disagree after one has lost
         // entries.
         for (group, next) in chatReconciler.start(replicas, tables.forReconciler) {
@@ -173,6 +174,7 @@ extension NodeInstance {
             reconciler.call { [groups = replicas.groups] in
                 $0.trials.end(with: gain, keeping: groups)
             }
+        case (.digests, let result): digestsEnded(with: result)
         case (.gathering, .restored(let outcome as GatheringWork.Outcome)):
             // A worker has decoded the nodes' answers to an operator's request.
             gatheringDecoded(outcome, at: moment)

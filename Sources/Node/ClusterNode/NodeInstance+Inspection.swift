@@ -81,6 +81,11 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
+    /// Tells the shell which call of the API a slow step began: see `GatewayInstance.lastCall`.
+    public func lastCall(since start: Instant) -> String? {
+        gateway.read { $0.lastCall(since: start) }
+    }
+
     /// Tells the shell since when commands have been queued: see
     /// `RequestRouter.commandsQueuedSince`.
     public var commandsQueuedSince: Instant? { router.commandsQueuedSince }
@@ -128,5 +133,22 @@ extension NodeInstance {
     /// exist.
     public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {
         replicas.withMachine(of: group) { $0.standing(of: part) }
+    }
+
+    /// Whether a replica of the deleted chat's message group has freed it here.
+    public func hasFreed(_ chat: ChatID) -> Bool {
+        replicas.groups.contains { (group: ReplicaGroupID) -> Bool in
+            let isFreed: Bool? = replicas.withMachine(of: group) { $0.hasFreed(chat) }
+            return isFreed == true
+        }
+    }
+
+    /// Whether a replica here still has the deleted chat's row or record.
+    public func keepsDeleted(_ chat: ChatID) -> Bool {
+        replicas.groups.contains { (group: ReplicaGroupID) -> Bool in
+            let version: UInt64? = replicas.withMachine(of: group) { $0.membersVersion(of: chat) }
+            let isKept: Bool? = replicas.withMembership(of: group) { $0.hasRecordOfDeleted(chat) }
+            return (version ?? 0) > 0 || isKept == true
+        }
     }
 }

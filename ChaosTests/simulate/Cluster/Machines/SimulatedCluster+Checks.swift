@@ -19,6 +19,9 @@ extension SimulatedCluster {
         guard nodes[node].isUp else { return }
         if isFounding, nodes[node].leadsCoordination { isFounding = false }
         followGrowth(on: node)
+        if isRestored, plan.returnsToCopies {
+            _ = raft.observe(&nodes[node].process[0], on: node, at: now, into: &violations)
+        }
         guard !isRestored else { return }
         BadDayChecks.checkInstalledSnapshots(on: node, &self)
         let clock = nodes[node].clock.monotonic(at: now)

@@ -4,6 +4,7 @@ import ClusterRequests
 import Credentials
 import Gateway
 import MembershipWire
+import Settings
 import Testing
 
 @Suite("Server keys on WebSockets")
@@ -32,6 +33,20 @@ struct KeyTests {
         #expect(refused.asked.isEmpty && refused.closed == [client])
         rig.answer(.found(.app(.key(key, .active))))
         #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(key.bot))])
+    }
+
+    @Test("the rate of a connection does not stop a key")
+    func rate() throws {
+        var rig = Rig {
+            $0.messagesPerSecond = 20
+            $0.messagesBurst = 5
+        }
+        let client = try greeting(&rig)
+        rig.answer(.found(.app(.key(key, .active))))
+        _ = try rig.frames(on: client)
+        for _ in 0..<50 { rig.text(#"{"op":"ping"}"#, on: client) }
+        #expect(try rig.frames(on: client).count == 50)
+        #expect(rig.closed.isEmpty)
     }
 
     @Test("a revocation that overtakes the look-up refuses the session")

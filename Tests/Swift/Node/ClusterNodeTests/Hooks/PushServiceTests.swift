@@ -154,7 +154,10 @@ struct PushServiceTests {
         #expect(events.map { $0["read"] } == [5, 5, 5])
         #expect(events.map { $0["unread_total"] } == [2, 1, 0])
         let ids = events.compactMap { $0["event"]?.string }
-        #expect(ids.first == "\(scene.chat.digits)-5-2-unread" && Set(ids).count == 3)
+        #expect(Set(ids).count == 3)
+        // Even the first has a time, because a restore can bring its position back.
+        let times: [Int64?] = ids.map { Int64($0.split(separator: "-")[3]) }
+        #expect(times.allSatisfy { $0 ?? 0 >= Cluster.wallStart })
     }
 
     @Test func `a host that fails costs only its own notifications, and they follow`() throws {
@@ -259,6 +262,19 @@ struct PushServiceTests {
         try scene.write("three", to: group)
         scene.cluster.pass(.seconds(4))
         #expect(scene.cluster.hook.delivered.map(\.token).sorted() == ["bad", "good"])
+    }
+
+    @Test(.needsOptimizer, arguments: [23, 25])
+    func `a notification is dropped once its message is a day old`(hours: Int) throws {
+        var scene = try Self.scene()
+        scene.cluster.hook.outcome = { _ in .serviceFailed(retryAfter: .seconds(20)) }
+        try scene.write("old")
+        scene.cluster.pass(.seconds(5))
+        scene.cluster.nodes[0].wallOffset = Int64(hours) * 3_600_000
+        scene.cluster.hook = TestHook()
+        scene.cluster.pass(.seconds(40))
+        let texts: [String] = scene.cluster.hook.delivered.compactMap { $0.message?.text }
+        #expect(texts.count == (hours < 24 ? 1 : 0))
     }
 
     @Test func `a notice that must wait for 15 minutes silences neither its chat nor others`()
