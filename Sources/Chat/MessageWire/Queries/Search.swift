@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// Asks for the messages that a user may read and that contain some words, the newest first.
 public struct Search: Hashable, Sendable, ByteCodable {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 /// One page of a search. It reads all chats backwards together, always the newest candidate next. A

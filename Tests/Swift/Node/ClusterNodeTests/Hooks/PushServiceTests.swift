@@ -4,6 +4,7 @@ import ChatWire
 import ClusterNode
 import PushWire
 import Settings
+import TestSupport
 import Testing
 
 extension PushNotice {
