@@ -55,7 +55,7 @@ class Part:
 
 def ci_parts(rotation: int) -> list[Part]:
     """`rotation` differs from commit to commit, so that many commits cover all units."""
-    dart = "scripts/test dart --built"
+    dart = "scripts/test dart --built check unit package"
     return [
         Part("readme", "the README's test command, and more on its build", readme_units()),
         required("lint", "Python, shell and JavaScript files", ".ci/lint", (), SHARED),
@@ -64,7 +64,7 @@ def ci_parts(rotation: int) -> list[Part]:
             "kills", "leaders die under load", "scripts/chaos --built kills", (RELEASE,), EXCLUSIVE
         ),
         required("npm", "the JavaScript package", "scripts/test npm --built", NODES, SHARED),
-        required("dart", "the Dart library, and all libraries on real nodes", dart, NODES, SHARED),
+        required("dart", "the Dart library", dart, NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
         Part("bindings", "the declarations of C libraries", [bindings_unit()]),
         Part("nodes", "the other files of Tests/Nodes", node_units(rotation)),
@@ -247,6 +247,8 @@ def client_parts() -> Iterator[Part]:
     yield long("openapi", "/openapi.json with validators and generated clients", openapi)
     package = "python3 -B Tests/Manual/package.py --verbose"
     yield long("package", "a new Swift package uses this one by its git address", package)
+    scenarios = "scripts/test dart --built scenarios"
+    yield long("scenarios", "all three client libraries, on nodes that fail", scenarios)
     speed = "scripts/test dart speed"
     yield long("dart-speed", "the Dart library with many chats and messages", speed, ())
     portable = "ROOKERY_PROGRAMS=.build/release scripts/test portable"

@@ -43,7 +43,9 @@ Future<void> main(List<String> arguments) async {
       await ben.typing.when((chats) => chats[chat]?.single == anna.user);
       await anna.send(chat, 'Which pier?', mentions: [ben.user]);
       final first = (await timeline.when((state) => state.messages.isNotEmpty)).messages.single.seq;
-      expect([ben.typing.value.length, ben.chats[chat]?.mentions], [0, 1]);
+      // A page can bring the message before its push does.
+      await ben.typing.when((chats) => chats.isEmpty);
+      await ben.chats.when((rows) => rows.single.mentions == 1);
       await anna.send(chat, 'Or the ferry?', thread: first);
       await anna.pin(chat, first);
       await anna.react(chat, first, '👍');
@@ -83,7 +85,7 @@ Future<void> main(List<String> arguments) async {
       expect(ben.chats[chat]?.isPinned, true);
       await ben.chats.removeMember(chat, ben.user);
       await timeline.when((state) => state.isRemoved && state.messages.isEmpty);
-      expect(ben.chats.value.length, 0);
+      await ben.chats.when((rows) => rows.isEmpty);
     },
     'logging out ends the client': () async {
       await Future.wait([anna.logOut(), ben.logOut()]);

@@ -182,6 +182,38 @@ Future<void> main() => runTests({
           });
         }
       },
+      // The runs above end with a `gap`, whose fresh row would hide a wrong count.
+      'pushes alone keep the counts of a row': scene((s) async {
+        final first = s.model.post('first');
+        await pass(1);
+        var mentions = 0;
+        for (var step = 0; step < 300; step++) {
+          final change = {'from': other, 'target': first};
+          switch (s.random.nextInt(8)) {
+            case 0:
+              await s.client.send(chat, 'own');
+            case 1:
+              s.model.post('reply', {'thread': first});
+            case 2:
+              s.model.add({...change, 'kind': 'edit', 'text': 'edit $step'});
+            case 3:
+              s.client.chats.markRead(chat);
+              mentions = 0;
+            case 4:
+              final user = s.random.nextBool() ? me : other;
+              s.model.post('mention', {
+                'mentions': [user]
+              });
+              if (user == me) mentions++;
+            default:
+              s.model.post('other');
+          }
+          await pass(1);
+          final row = s.client.chats[chat]!;
+          expect([row.unread, row.mentions], [s.model.unread, mentions], 'step $step');
+        }
+        expect(s.model.received.any((frame) => frame['path'] == '/v1/chats/$chat'), false);
+      }),
       'reconnecting never gives up': scene((s) async {
         s.goOffline();
         await pass(1800);
