@@ -110,6 +110,12 @@ struct GroupRuleTests {
     @Test("a repair freezes and opens a group as its image says")
     func frozenByRepair() throws {
         var group = try TestGroup(users: [1])
+        // A group without a timeline accepts no repair.
+        group.rules.timelines.begin(
+            Timeline(
+                id: TimelineID(1), cause: .upgrade, era: .first, shared: .zero,
+                time: WallTime(milliseconds: group.now)))
+        group.machine.follow(group.rules)
         let owner = [ChatMember(user: UserID(1), role: .owner)]
         var image = ChatImage(kind: .group, history: .all, title: "", members: owner)
         image.settings.isFrozen = true

@@ -94,7 +94,7 @@ struct ResponseTests {
             response(status, "", of: provider, after: .seconds(wait)).answer(of: provider).outcome
         }
         #expect(outcome(429, .webPush, 2) == device(2))
-        #expect(outcome(503, .webPush, 120) == service(120))
+        #expect(outcome(503, .webPush, 120) == notice(120))
         #expect(outcome(429, .fcm, 2) == device(60))
         #expect(outcome(429, .fcm, 120) == device(120))
     }
