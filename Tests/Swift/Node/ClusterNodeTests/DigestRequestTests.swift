@@ -25,7 +25,7 @@ struct DigestRequestTests {
     @Test func `each gets the digests of all replicas`() throws {
         var cluster = try Cluster()
         _ = try cluster.register("anna")
-        let request = AdminRoutes.groups(GroupsQuery(digests: true))
+        let request = AdminRoutes.groups(GroupsQuery(digests: true)).request
         let sockets = [try cluster.begin(request, at: 0), try cluster.begin(request, at: 0)]
         _ = cluster.run { cluster in sockets.allSatisfy { cluster.sent[$0.connection] != nil } }
         for socket in sockets {
