@@ -124,7 +124,10 @@ def message_group_halves(scene: Scene) -> None:
 
 def membership_group_shrinks(scene: Scene) -> None:
     """one split takes an aged membership group below 90 % of its snapshot"""
-    # One successor gets the whole audit log, which is a large part of so small a group.
+    # One successor gets the whole audit log, which is most of what the erased visitors have left.
+    # Users who delete their own accounts add nothing to it.
+    delete_accounts(scene, scene.register("former", 10 * VISITORS))
+    cycle(scene)
     limit = snapshot_bytes(scene, MEMBERSHIP_GROUP) * 90 // 100
     _, count = groups_at_rest(scene, splitStateBytes=limit // MEMBERSHIP_FACTOR)
     expect(count == 2, f"there are {count} membership groups")

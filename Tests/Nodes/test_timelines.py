@@ -21,6 +21,7 @@ class Timelines(unittest.TestCase):
         anna = cluster.register("anna")
         cursor = cluster.sync(anna)[1]
         empty(cluster)
+        cluster.found()
         cluster.start()
         ben = cluster.register("ben")
         self.assertEqual(ben["user"], anna["user"])
