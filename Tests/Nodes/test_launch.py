@@ -70,6 +70,12 @@ class Clusters(Checkout):
             said = self.say(f"scripts/cluster {words} three-nodes --built more", 2)
             self.assertIn('does not take "--built more"', said)
 
+    def test_the_first_start_founds_a_cluster_on_a_mounted_disk(self):
+        self.configure("mounted", "mounted", [1])
+        (self.root / "state/mounted/n1").mkdir(parents=True)
+        self.say("scripts/cluster up mounted --built")
+        self.say("scripts/cluster status mounted")
+
     def test_a_file_is_found_with_and_without_its_ending(self):
         self.configure("cluster-configs/mine", "mine", [1])
         self.configure("here", "here", [1])
