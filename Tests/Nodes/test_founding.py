@@ -35,6 +35,13 @@ class Founding(unittest.TestCase):
         self.assertEqual(cluster.order("cluster", "init"), {"founded": True})
         self.assertNotEqual(cluster.order("status", "--wait", 60)["cluster_id"], before)
 
+    def test_a_node_that_listens_on_all_addresses_is_asked_at_its_host(self) -> None:
+        cluster = self.enterContext(nodes.Cluster(1, host="127.0.0.2"))
+        cluster.nodes[0]["adminHost"] = "0.0.0.0"
+        cluster.save()
+        refused = cluster.run("clusterctl", "cluster", "init", "--wait", "1")
+        self.assertIn(f"connect 127.0.0.2:{cluster.nodes[0]['adminPort']}", refused.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -62,7 +62,7 @@ struct AdminClient {
         let address: SocketAddress
         let tls: TLSSession?
         do {
-            address = try SocketAddress(resolving: node.adminHost, port: node.adminPort)
+            address = try SocketAddress(resolving: node.reachableAdminHost, port: node.adminPort)
             tls = try key.map { try TLSSession(offering: $0) }
         } catch { throw .notReached("\(error)") }
         let request = HTTPRequest(

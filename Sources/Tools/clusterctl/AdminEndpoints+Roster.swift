@@ -91,6 +91,9 @@ extension AdminEndpoints {
 }
 
 extension NodeConfiguration {
+    /// A node that listens on all addresses is reached at its `host`.
+    var reachableAdminHost: String { ["", "0.0.0.0", "::"].contains(adminHost) ? host : adminHost }
+
     /// Describes a node that is in the node list but not in the configuration file. The settings
     /// that all nodes share are copied from `model`.
     init(_ row: RosterNode, like model: NodeConfiguration) {
@@ -98,7 +101,7 @@ extension NodeConfiguration {
         (id, zone, roles, dataDirectory, bindHost) = (row.node, row.zone, row.roles, "", nil)
         (host, peerPort) = Self.parts(of: row.peerAddress)
         (adminHost, adminPort) = Self.parts(of: row.adminAddress)
-        if ["", "0.0.0.0", "::"].contains(adminHost) { adminHost = host }
+        adminHost = reachableAdminHost
         let coordination = Self.parts(of: row.coordinationAddress).port
         coordinationPort = coordination == 0 ? nil : coordination
         // The node list has only the client URL, which may be that of a proxy.
