@@ -77,6 +77,8 @@ struct DiskLossTests {
     @Test("keeps what it cannot replay until it is a voter again", arguments: ["snapshot", "wal"])
     func keptAfterDamage(_ kind: String) throws {
         var (cluster, _, _, _) = try busy()
+        // Nodes save how far their peers' logs reach only after 10 s.
+        cluster.pass(.seconds(11))
         for node in 0..<3 { cluster.kill(node) }
         // Each start adds a segment.
         for _ in 0..<5 {

@@ -185,6 +185,7 @@ enum LargestSamples {
         .chat(chat), .image(of: chat), .outbox(after: chat, limit: .max), .counts,
         .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
+        .chatList(user: user, since: LogIndex(.max), seen: lastSeen),
         .awaitRevocations(RevocationScope(user)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
@@ -423,9 +424,19 @@ enum LargestSamples {
     private static let shown = ShownChats(
         CountedChats(user: user, except: chats), cleared: cleared, blocked: blocked)
     private static let threadState = ThreadState(read: seq, isFollowing: true)
+    private static let lastSeen = TimelinePosition(LogIndex(.max), of: TimelineID(7))
+    private static var clearedSearch: Search {
+        var search = Search(
+            user: user, words: bytes(Search.bytesMaximum), chat: chat, before: found.place,
+            limit: .max)
+        search.cleared = cleared
+        return search
+    }
 
     static let messageQueries: [MessageQuery] = [
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max),
+        .shownList(shown, since: LogIndex(.max), before: place, limit: .max, seen: lastSeen),
+        .search(clearedSearch),
         .shownRow(chat: chat, user: user, cleared: seq),
         .shownRow(chat: chat, user: user, cleared: seq, blocked: blocked),
         .threads(ThreadQuery(shown, chat: chat, before: found.place, limit: .max)),
