@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ChatWire
+import ClusterNode
 import FaultTesting
 import Placement
 import Raft
@@ -202,8 +203,9 @@ struct Rewind: Caller {
                 }
                 guard let node = newest?.node else { continue }
                 let index = Int(node.rawValue) - 1
-                let order = AdminRoutes.changeGroup(group.group, GroupChange(.recover, node))
-                cluster.sendAdminRequest(order, to: index)
+                var change = GroupChange(.recover, node)
+                change.nodesWithout = runningNodesWithoutVoter(of: group.group, knownTo: index)
+                cluster.sendAdminRequest(AdminRoutes.changeGroup(group.group, change), to: index)
                 guard mayCrash, random.chance(0.4) else { continue }
                 mayCrash = false
                 pass(
@@ -214,5 +216,14 @@ struct Rewind: Caller {
             pass(seconds: 3)
         }
         throw Violation("WorkCompletes", "groups cannot be recovered:" + cluster.unfinished)
+    }
+
+    /// A replica that has missed a move still counts the voter that has left.
+    private func runningNodesWithoutVoter(of group: ReplicaGroupID, knownTo node: Int) -> [NodeID] {
+        guard let raft = cluster.nodes[node].process.first?.consensus(of: group) else { return [] }
+        return raft.configuration.voters.filter { voter in
+            guard let process = cluster.nodes[voter.node.index].process.first else { return false }
+            return process.consensus(of: group)?.identity.member != voter
+        }.map(\.node)
     }
 }
