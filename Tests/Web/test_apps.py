@@ -93,6 +93,7 @@ class Apps(Check):
 
     def test_a_frozen_chat_offers_no_changes_until_it_is_opened_again(self):
         depot = Bot("depot", "--may", "chats,read,write,members")
+        name = depot.call("GET", "/v1/users/me")["name"]
         chat = self.anna.group("Order 8", self.mara)
         seq = self.anna.send(chat, "At the door")
         self.mara.change(chat, "react", seq, emoji="👍", on=True)
@@ -100,7 +101,7 @@ class Apps(Check):
         expect(tab.field).to_be_visible()
         depot.call("PATCH", f"/v1/chats/{chat}", frozen=True)
         expect(tab.page.locator(".limit")).to_have_text("This chat is closed.")
-        tab.expect_text("depot closed the chat")
+        tab.expect_text(f"{name} closed the chat")
         expect(tab.field).to_be_hidden()
         expect(tab.page.locator(".reaction")).to_be_disabled()
         self.examine(tab, "frozen")
@@ -111,7 +112,7 @@ class Apps(Check):
             expect(items.filter(has_text=label)).to_have_count(0)
         tab.press("Escape")
         depot.call("PATCH", f"/v1/chats/{chat}", frozen=False)
-        tab.expect_text("depot reopened the chat")
+        tab.expect_text(f"{name} reopened the chat")
         expect(tab.field).to_be_visible()
 
     def test_blank_names_count_as_empty_and_reactions_are_short(self):
