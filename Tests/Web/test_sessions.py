@@ -194,6 +194,8 @@ class Sessions(Check):
     def test_another_users_login_erases_kept_messages(self):
         tab = self.refuse_token_with_an_unsent_message()
         tab.submit_login(self.mara.name)
+        # The log-in deletes the database, so there is none to read until it has ended.
+        expect(tab.row(self.chat)).to_be_visible()
         wait_for(lambda: tab.stored("store.account?.user"), self.mara.id)
         self.assertNotIn("Kept", tab.stored("JSON.stringify(store)"))
 
