@@ -579,6 +579,17 @@ Future<void> main() => runTests({
           ]);
         }
       }),
+      'a message that a page has brought before its push can be marked': scene((s) async {
+        s.model.open.single.isWelcome = false;
+        final seq = s.model.post('news');
+        final second = s.client.open(chat);
+        await second.when((state) => state.messages.isNotEmpty);
+        s.client.chats.markRead(chat, seq: seq);
+        s.model.open.single.isWelcome = true;
+        s.model.push({'op': 'entry', ...s.model.log.last});
+        await pass(1);
+        expect([s.client.chats[chat]?.unread, s.model.read], [0, seq]);
+      }),
       'a mark that was made offline arrives after a restart': scene((s) async {
         final seq = s.model.post('news');
         await pass(1);

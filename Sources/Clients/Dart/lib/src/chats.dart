@@ -112,6 +112,9 @@ final class ChatList {
   /// The chats whose counts come from frames, and not from an answer.
   final _counted = <String>{};
 
+  /// The head of each chat's last page of entries. A page can overtake the pushes that move a row.
+  final _pageHeads = <String, int>{};
+
   /// For each request for rows, the frames that have arrived since it was sent.
   final _recordings = <List<Json>>{};
   Set<String> _blocked = {};
@@ -152,11 +155,15 @@ final class ChatList {
     return true;
   }
 
+  /// Records how far a page has shown [chat], so that the app can mark its entries as read.
+  void takePageHead(String chat, int head) => _pageHeads[chat] = head;
+
   /// Moves the read position in a [thread], with 0 in the main conversation, or else everywhere.
   void markRead(String chat, int? position, int? thread) {
     final row = this[chat];
     if (row == null) return;
-    final seq = min(position ?? row.head, row.head);
+    final head = max(row.head, _pageHeads[chat] ?? 0);
+    final seq = min(position ?? head, head);
     final place = thread == null ? chat : '$chat/$thread';
     final hasReplies = thread != 0 && row.json.integer('replies_unread') > 0;
     if ((seq <= row.read && !hasReplies) || !_marks.markRead(place, seq)) return;
@@ -236,6 +243,7 @@ final class ChatList {
     _rows.clear();
     _stale.clear();
     _counted.clear();
+    _pageHeads.clear();
     _marks.clear();
     _profiles.clear();
     cursor = null;
@@ -335,6 +343,7 @@ final class ChatList {
   void _remove(String chat) {
     _stale.remove(chat);
     _counted.remove(chat);
+    _pageHeads.remove(chat);
     _rows.remove(chat);
     removed.emit(chat);
   }

@@ -237,6 +237,7 @@ final class History {
     final head = page.integer('head');
     // A head that was known before the request and is higher has been lost in a recovery.
     _head = _head == knownHead ? head : max(_head, head);
+    _owner._chats.takePageHead(chat, head);
     _owner._profiles.add(page.list('people'));
     final entries = page.list<Json>('entries');
     return (
