@@ -16,7 +16,7 @@ Future<void> main(List<String> arguments) async {
       'POST',
       options.urls.single.resolve('/v1/users'),
       headers: {},
-      timeout: const Duration(seconds: 30),
+      timeout: patience,
       body: utf8.encode(jsonEncode({'name': name, 'password': 'correct horse'})),
     );
     return Rookery.logIn(options, name: name, password: 'correct horse');
@@ -93,6 +93,5 @@ Future<void> main(List<String> arguments) async {
       expect(await codeOf(anna.chats.when((rows) => false)), 'closed');
     },
   };
-  const timeout = Duration(seconds: 30);
-  await runTests(tests.map((name, test) => MapEntry(name, () => test().timeout(timeout))));
+  await runTests(tests.map((name, test) => MapEntry(name, () => test().timeout(patience))));
 }

@@ -14,10 +14,20 @@ Future<void> expectClosed(String scheme, void Function(Uri url, Future<void> beg
   final begun = Completer<void>();
   use(Uri.parse('$scheme://127.0.0.1:${server.port}/'), begun.future);
   final socket = await server.first;
-  await socket
-      .forEach((_) => begun.isCompleted ? null : begun.complete())
-      .timeout(const Duration(seconds: 30));
+  await socket.forEach((_) => begun.isCompleted ? null : begun.complete()).timeout(patience);
   socket.destroy();
+}
+
+/// Makes a request that times out at [end]. On a busy machine, a real timeout could come first.
+Future<TransportAnswer> requestUntil(Uri url, Future<void> end) {
+  const timeout = Duration(days: 1);
+  final timers = ZoneSpecification(createTimer: (_, parent, zone, delay, action) {
+    final timer = parent.createTimer(zone, delay, action);
+    if (delay == timeout) unawaited(end.then((_) => timer.cancel()).then((_) => zone.run(action)));
+    return timer;
+  });
+  return runZoned(() => transport.request('GET', url, headers: {}, timeout: timeout),
+      zoneSpecification: timers);
 }
 
 Future<void> main() => runTests({
@@ -29,9 +39,8 @@ Future<void> main() => runTests({
             }),
         'an unanswered $scheme request is closed': () async {
           late final Future<Object> code;
-          await expectClosed(scheme, (url, _) {
-            code = transport
-                .request('GET', url, headers: {}, timeout: const Duration(seconds: 1))
+          await expectClosed(scheme, (url, begun) {
+            code = requestUntil(url, begun)
                 .then<Object>((answer) => answer.status)
                 .onError<RookeryException>((error, _) => error.code);
           });
@@ -50,8 +59,7 @@ Future<void> main() => runTests({
           ..write(
               'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
           ..add([0x81, 1, 0x61]);
-        final bytes =
-            await line.expand((part) => part).toList().timeout(const Duration(seconds: 30));
+        final bytes = await line.expand((part) => part).toList().timeout(patience);
         expect(bytes.first, 0x88);
         line.destroy();
         await server.close(force: true);

@@ -66,6 +66,9 @@ class Package(unittest.TestCase):
         self.assertEqual(output, re.search(r"```text\n(.*?)```", text, re.DOTALL)[1])
 
     def test_the_example_sends_a_photo_and_a_location_until_the_chat_is_frozen(self):
+        # A busy machine can compile for longer than the customer's socket waits.
+        program = self.folder / "order.dill"
+        run("dart", "compile", "kernel", "example/order.dart", "-o", program, folder=ROOT / PACKAGE)
         cluster = self.enterContext(Cluster(accounts={"appKeys": ["app"], "reach": "shared_chat"}))
         cluster.start()
         secret = (cluster.secrets / "app-app").read_text().strip().encode()
@@ -79,7 +82,7 @@ class Package(unittest.TestCase):
         device, photo = Device(customer), random.Random(1).randbytes(700_000)
         (self.folder / "photo").write_bytes(photo)
 
-        arguments = ["example/order.dart", url(cluster), "A-1042", self.folder / "photo"]
+        arguments = [program, url(cluster), "A-1042", self.folder / "photo"]
         example = subprocess.Popen(
             ["dart", "run", *arguments], cwd=ROOT / PACKAGE, text=True,
             env=os.environ | {"ASSERTION": assertion(secret, sub="carl")},

@@ -2,6 +2,9 @@
 import 'dart:async';
 import 'dart:convert';
 
+/// Only a failing test waits this long.
+const patience = Duration(seconds: 90);
+
 /// Throws unless both have the same JSON.
 void expect(Object? found, Object? wanted, [String what = '']) {
   final (left, right) = (jsonEncode(found), jsonEncode(wanted));
