@@ -292,23 +292,30 @@ class OtherClusters(Scenario):
         self.ben.post(self.chat, "saved")
         devices = self.devices(self.anna, NO_STORE)
         self.cluster.order("backup", self.cluster.folder / "backup")
-        self.ben.post(self.chat, "lost")
+        self.ben.post(self.chat, "lost message")
+        self.ben.group(self.anna, title="lost group")
         for device in devices:
-            device.until_texts(self.chat, ["saved", "lost"])
+            device.until_texts(self.chat, ["saved", "lost message"])
+            device.until_stored("lost message")
+            device.until_stored("lost group")
         self.cluster.kill_all()
         for device in devices:
             device.do("send", chat=self.chat, texts=["written"])
+            device.quit()
         shutil.rmtree(self.cluster.folder / "state")
         self.cluster.order("restore", self.cluster.folder / "backup")
         self.cluster.start()
         held = [{"text": "written", "refusal": "version_conflict"}]
         for device in devices:
+            device.resume()
             device.until_status("logged_out")
+            device.until_stored("lost ", False)
             device.log_in()
             device.until("a held message", lambda view: view["unsent"] == held)
             device.do("retry")
         for device in devices:
             device.until_texts(self.chat, ["saved"] + ["written"] * len(devices))
+            device.until("an empty outbox", lambda view: not view["unsent"])
 
     def test_tls_needs_the_right_authority(self):
         self.begin_alone(has_certificate=True)
