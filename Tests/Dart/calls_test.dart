@@ -22,9 +22,15 @@ Future<void> main(List<String> arguments) async {
     return Rookery.logIn(options, name: name, password: 'correct horse');
   }
 
-  final (anna, ben) = (await register('anna'), await register('ben'));
-  final chat = await anna.chats.createGroup([], title: 'Walk');
+  late final Rookery anna, ben;
+  late final String chat;
   final tests = <String, Future<void> Function()>{
+    // The clients must begin in the zone of the tests.
+    'two users log in, and one creates a group': () async {
+      anna = await register('anna');
+      ben = await register('ben');
+      chat = await anna.chats.createGroup([], title: 'Walk');
+    },
     'a wrong password is refused': () async {
       expect(
           await codeOf(Rookery.logIn(options, name: 'anna', password: 'no')), 'wrong_credentials');

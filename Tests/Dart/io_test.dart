@@ -64,6 +64,26 @@ Future<void> main() => runTests({
         line.destroy();
         await server.close(force: true);
       },
+      'a WebSocket can be closed at any step of its beginning': () async {
+        final server = await ServerSocket.bind(InternetAddress.loopbackIPv4, 0);
+        final url = Uri.parse('http://127.0.0.1:${server.port}/');
+        final lines = <Socket>[];
+        server.listen(lines.add);
+        for (final step in [Future<void>.microtask, Future<void>.new]) {
+          for (var count = 0; count < 30; count++) {
+            final closed = Completer<void>();
+            final socket =
+                transport.connect(url, onText: (_) {}, onClosed: (_, __) => closed.complete());
+            for (var left = count; left > 0; left--) {
+              await step(() {});
+            }
+            socket.close();
+            await closed.future.timeout(patience);
+          }
+        }
+        await server.close();
+        lines.forEach((line) => line.destroy());
+      },
       'a folder replaces values, and removes what a crash has left': () async {
         final folder = await Directory.systemTemp.createTemp();
         final store = FolderStore('${folder.path}/new');

@@ -23,7 +23,9 @@ PACKAGE = "Sources/Clients/Dart"
 
 
 def run(*command, folder):
-    return subprocess.run(command, cwd=folder, check=True, stdout=subprocess.PIPE, text=True).stdout
+    result = subprocess.run(command, cwd=folder, capture_output=True, text=True)
+    assert result.returncode == 0, f"{command}\n{result.stdout}{result.stderr}"
+    return result.stdout
 
 
 class Package(unittest.TestCase):

@@ -12,17 +12,22 @@ void expect(Object? found, Object? wanted, [String what = '']) {
 }
 
 /// Runs the tests in turn, and throws if one has failed. Any uncaught error fails a test.
+///
+/// All tests share one zone, because they may share a client. A future's error does not reach
+/// a listener in another guarded zone, and counts as uncaught instead.
 Future<void> runTests(Map<String, Future<void> Function()> tests) async {
   final failed = <String>{};
-  for (final MapEntry(key: name, value: test) in tests.entries) {
-    final ended = Completer<void>();
-    void end() => ended.isCompleted ? null : ended.complete();
-    runZonedGuarded(() => unawaited(test().then((_) => end())), (error, stack) {
-      print('FAILED: $name: $error\n$stack');
-      failed.add(name);
-      end();
-    });
-    await ended.future;
+  var (name, ended) = ('', Completer<void>());
+  final zone = runZonedGuarded(() => Zone.current, (error, stack) {
+    print('FAILED: $name: $error\n$stack');
+    failed.add(name);
+    if (!ended.isCompleted) ended.complete();
+  })!;
+  for (final MapEntry(:key, value: test) in tests.entries) {
+    final own = Completer<void>();
+    (name, ended) = (key, own);
+    zone.runGuarded(() => unawaited(test().then((_) => own.isCompleted ? null : own.complete())));
+    await own.future;
   }
   print('${tests.length - failed.length} passed, ${failed.length} failed');
   if (failed.isNotEmpty) throw StateError('tests have failed');
