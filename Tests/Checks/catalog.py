@@ -67,6 +67,7 @@ def ci_parts(rotation: int) -> list[Part]:
         required("dart", "the Dart library", dart, NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
         Part("bindings", "the declarations of C libraries", [bindings_unit()]),
+        Part("scenarios", "all three client libraries, on nodes that fail", [scenarios_unit()]),
         Part("nodes", "the other files of Tests/Nodes", node_units(rotation)),
         Part("swift", "each module's Swift tests", swift_units()),
         Part("chromium", "all checks of the web client", chromium_units(rotation)),
@@ -93,6 +94,11 @@ def readme_units() -> Iterator[Unit]:
 def bindings_unit() -> Unit:
     # It is skipped if its headers cannot be downloaded, and CI fails if a required unit is skipped.
     return Unit("bindings", "install_headers; scripts/test nodes bindings", (), SHARED, FURTHER)
+
+
+def scenarios_unit() -> Unit:
+    # It runs several clusters at a time, and devices must see a message before it expires.
+    return Unit("scenarios", "scripts/test dart --built scenarios", NODES, EXCLUSIVE, FURTHER)
 
 
 def node_files() -> list[str]:
@@ -247,8 +253,6 @@ def client_parts() -> Iterator[Part]:
     yield long("openapi", "/openapi.json with validators and generated clients", openapi)
     package = "python3 -B Tests/Manual/package.py --verbose"
     yield long("package", "a new Swift package uses this one by its git address", package)
-    scenarios = "scripts/test dart --built scenarios"
-    yield long("scenarios", "all three client libraries, on nodes that fail", scenarios)
     speed = "scripts/test dart speed"
     yield long("dart-speed", "the Dart library with many chats and messages", speed, ())
     portable = "ROOKERY_PROGRAMS=.build/release scripts/test portable"
