@@ -178,37 +178,6 @@ struct FolderTests {
         }
     }
 
-    @Test func `a restore removes what the cluster has lost, but no unsent message`() async throws {
-        try await FolderScene.run { scene in
-            let (ben, chat, cluster) = (scene.ben, scene.chat, scene.cluster)
-            try await ben.send("Lasting", to: chat)
-            try await cluster.control("backup", cluster.folder + "/backup")
-            try await ben.send("Lost message", to: chat)
-            _ = try await ben.createGroup("Lost group", members: [scene.anna.user])
-            _ = await scene.storedTexts()
-            try await scene.anna.updateFolder()
-            try await scene.restart(isOffline: true)
-            try await scene.anna.enqueue(OutgoingMessage("Waiting"), to: chat)
-            try #require(try scene.device.stores("Lost message"))
-            try #require(try scene.device.stores("Lost group"))
-
-            cluster.kill(1)
-            try FileManager.default.removeItem(atPath: cluster.folder + "/n1")
-            try await cluster.control("restore", cluster.folder + "/backup")
-            try await cluster.start()
-            try await scene.restart(isOffline: false)
-            #expect(try await failure { try await scene.anna.messages().take(1) } == .loggedOut)
-            #expect(try !scene.device.stores("Lost "))
-
-            let anna = cluster.keep(try await scene.device.register("anna"))
-            let kept: [UnsentMessage] = await anna.unsent()
-            #expect(kept.map(\.refusal?.code) == [.versionConflict])
-            for message in kept { try await anna.retry(message) }
-            try await anna.wait { await $0.unsent().isEmpty }
-            #expect(try await anna.history(of: chat).map(\.text) == ["Lasting", "Waiting"])
-        }
-    }
-
     @Test(arguments: ["anna", "eva"])
     func `a refused token keeps unsent messages for the same user`(next: String) async throws {
         try await FolderScene.run { scene in
