@@ -16,15 +16,21 @@ Future<void> main(List<String> arguments) async {
       'POST',
       options.urls.single.resolve('/v1/users'),
       headers: {},
-      timeout: const Duration(seconds: 30),
+      timeout: patience,
       body: utf8.encode(jsonEncode({'name': name, 'password': 'correct horse'})),
     );
     return Rookery.logIn(options, name: name, password: 'correct horse');
   }
 
-  final (anna, ben) = (await register('anna'), await register('ben'));
-  final chat = await anna.chats.createGroup([], title: 'Walk');
+  late final Rookery anna, ben;
+  late final String chat;
   final tests = <String, Future<void> Function()>{
+    // The clients must begin in the zone of the tests.
+    'two users log in, and one creates a group': () async {
+      anna = await register('anna');
+      ben = await register('ben');
+      chat = await anna.chats.createGroup([], title: 'Walk');
+    },
     'a wrong password is refused': () async {
       expect(
           await codeOf(Rookery.logIn(options, name: 'anna', password: 'no')), 'wrong_credentials');
@@ -93,6 +99,5 @@ Future<void> main(List<String> arguments) async {
       expect(await codeOf(anna.chats.when((rows) => false)), 'closed');
     },
   };
-  const timeout = Duration(seconds: 30);
-  await runTests(tests.map((name, test) => MapEntry(name, () => test().timeout(timeout))));
+  await runTests(tests.map((name, test) => MapEntry(name, () => test().timeout(patience))));
 }
