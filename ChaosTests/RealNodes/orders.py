@@ -27,6 +27,8 @@ ORDERS_PER_PERSON = 200
 ATTEMPT_SECONDS = 20
 CALL_SECONDS = 120
 DOWN_SECONDS = 5
+# The first kill comes early, because a fast machine may finish within one interval.
+FIRST_KILL_SECONDS = 2
 HOOK_SILENCE_SECONDS = 120
 
 
@@ -183,7 +185,7 @@ class Shop:
 
     async def kill_nodes(self, interval: float) -> None:
         for node in itertools.cycle(range(3)):
-            await asyncio.sleep(interval - DOWN_SECONDS)
+            await asyncio.sleep(interval - DOWN_SECONDS if self.kills_count else FIRST_KILL_SECONDS)
             ended = [n + 1 for n, one in self.cluster.running.items() if one.poll() is not None]
             assert not ended, f"the nodes {ended} have ended"
             self.cluster.kill(node)
@@ -212,6 +214,7 @@ class Shop:
         seconds = time.monotonic() - began
         print(f"{count} orders in {seconds:.0f} s: {count / seconds:.1f} orders a second")
         print(f"{self.kills_count} kills; retries: {dict(self.retries)}")
+        assert self.kills_count, "the run ended before the first kill: give it more orders"
         await self.await_events()
         entries = sum(last for _, last in self.chats.values())
         lag = time.monotonic() - began - seconds
