@@ -27,9 +27,10 @@ services:
     <<: *program
     entrypoint: [clusterctl, secrets, create]
     volumes: ["secrets:/var/lib/rookery/secrets"]
-  # Founds the cluster if all nodes are empty. A container does that only once, so neither a boot nor
-  # a further "up" founds another cluster while the volumes are missing. It stays afterwards, because
-  # a service that ends would fail "docker compose up --wait".
+  # Founds the cluster if all nodes are empty. A container that has succeeded never tries again, so a
+  # boot founds no other cluster while the volumes are missing. A new container does try, as after
+  # "down" or with a new image. It stays afterwards, because a service that ends would fail
+  # "docker compose up --wait".
   init:
     <<: *program
     restart: "no"
