@@ -166,6 +166,7 @@ final class Model implements Transport {
       read = max(read, min(seq, log.length));
       push({'op': 'chat', 'chat': chat, 'change': 'read', 'read': read, 'unread': unread});
     }
+    if (path == '/v1/attachments') return {'attachment': '5'};
     return path == '/v1/chats/$chat' ? _row : {};
   }
 
@@ -212,6 +213,10 @@ final class Model implements Transport {
     await Future<void>.delayed(const Duration(milliseconds: 5));
     if (downHosts.contains(url.host)) throw RookeryException.offline('down');
     requests.add(url.path);
+    // The disks are always low.
+    if (url.path.startsWith('/v1/attachments/')) {
+      return (status: 503, body: utf8.encode(jsonEncode(error('overloaded', 'same'))));
+    }
     if (url.path == '/v1/sessions') isRevoked = false;
     if (url.path.startsWith('/v1/sessions')) tokens++;
     final login = {'user': me, 'device': '3', 'token': token, 'refresh': 'refresh$tokens'};

@@ -1,6 +1,7 @@
 // The library against a model of the cluster. It imports no dart:io, so it also runs as JavaScript.
 import 'dart:async';
 import 'dart:math';
+import 'dart:typed_data';
 
 import 'package:rookery_client/rookery_client.dart';
 
@@ -367,6 +368,14 @@ Future<void> main() => runTests({
           <String>[]
         ]);
         expect(await codeOf(s.client.send(chat, 'x' * 2000000)), 'too_large');
+      }),
+      'a file that low disks refuse holds up no text': scene((s) async {
+        await s.client.send(chat, 'photo', files: [Upload(Uint8List(1), name: 'door.jpg')]);
+        await s.client.send(chat, 'text');
+        await pass(60);
+        expect(s.model.texts, ['text']);
+        expect(s.refusals, ['overloaded']);
+        expect(s.model.received.where((frame) => frame['path'] == '/v1/attachments').length, 1);
       }),
       'a message is shown at every moment from its sending on, and once': scene((s) async {
         final counts = <int>{};

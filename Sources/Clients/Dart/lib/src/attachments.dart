@@ -19,11 +19,14 @@ final class Attachments {
   final Context _context;
 
   /// Returns the id of a new attachment. `Rookery.send` does this by itself for its files.
+  ///
+  /// [onProgress] gets 0 when the cluster has created the attachment, and then the bytes it has.
   Future<String> upload(Upload file, {void Function(int bytes)? onProgress}) async {
     final Upload(:bytes, :name, :type) = file;
     final description = {'name': name, 'type': type, 'size': bytes.length};
     final id =
         (await _context.call('POST', '/v1/attachments', description))['attachment'] as String;
+    onProgress?.call(0);
     for (var offset = 0; offset < bytes.length;) {
       final chunk = Uint8List.sublistView(bytes, offset, min(offset + _chunkBytes, bytes.length));
       final answer = await _request('PUT', '$id?offset=$offset', body: chunk);

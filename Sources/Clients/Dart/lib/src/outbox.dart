@@ -260,9 +260,17 @@ final class Sender {
     if (saved == null) throw RookeryException('store', 'the file ${file['name']} is lost');
     final bytes = base64.decode(saved['bytes'] as String);
     final upload = Upload(bytes, name: file['name'] as String, type: file['type'] as String);
-    await _update(message, {
-      'uploads': [...uploads, await _attachments.upload(upload)],
-    });
+    var isBegun = false;
+    try {
+      final id = await _attachments.upload(upload, onProgress: (_) => isBegun = true);
+      await _update(message, {
+        'uploads': [...uploads, id],
+      });
+    } on RookeryException catch (error) {
+      if (error.code != 'overloaded' || !isBegun) rethrow;
+      // Low disks refuse chunks for days, to keep room for the texts that would wait behind this.
+      throw RookeryException.fromJson({...error.json, 'retry': 'no'});
+    }
   }
 
   /// Looks for an earlier attempt, which the cluster no longer recognizes by its id.
