@@ -15,6 +15,8 @@ public enum AppliedChange: Hashable, Sendable {
     case receipts(chat: ChatID, [Mark])
     /// Some members' unread counts or read positions in a thread have changed.
     case threadChanged(ThreadUpdate)
+    /// Like `threadChanged`, but the leader has yet to count.
+    case repliesChanged(ChangedReplies)
     /// A deletion, an erasure or an edit of mentions may have lowered the unread counts of these
     /// members. The marks name the members and their read positions, which have not moved. No frame
     /// is sent for this effect: it serves to correct the badges of push notifications. `author` has

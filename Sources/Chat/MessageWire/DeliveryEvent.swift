@@ -13,6 +13,9 @@ public enum DeliveryEvent: Hashable, Sendable {
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
+    /// The chat has changed again since, so the members' `left` is unknown and empty. Their devices
+    /// fetch the chat's row. Needs `Feature.lateReplies`.
+    case threadChangedEarlier(ThreadUpdate)
     /// Positions in one large chat moved forward. `readers` are the members who get receipts, and
     /// `membersCount` is the size of the chat.
     case receipts([Mark], readers: [UserID], membersCount: UInt16)
@@ -56,6 +59,7 @@ extension DeliveryEvent: ByteCodable {
         static let threadChanged: UInt8 = 2
         static let receipts: UInt8 = 3
         static let deleted: UInt8 = 180
+        static let threadChangedEarlier: UInt8 = 234
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -65,6 +69,7 @@ extension DeliveryEvent: ByteCodable {
         case .marked(let mark, let left, let others, let membersCount):
             writer.write(tag: Tag.marked, mark, left, others, membersCount)
         case .threadChanged(let update): writer.write(tag: Tag.threadChanged, update)
+        case .threadChangedEarlier(let update): writer.write(tag: Tag.threadChangedEarlier, update)
         case .receipts(let marks, let readers, let membersCount):
             writer.write(tag: Tag.receipts, marks, readers, membersCount)
         case .deleted(let chat, let members): writer.write(tag: Tag.deleted, chat, members)
@@ -87,6 +92,7 @@ extension DeliveryEvent: ByteCodable {
                 removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
         case Tag.threadChanged: self = .threadChanged(try reader.read())
+        case Tag.threadChangedEarlier: self = .threadChangedEarlier(try reader.read())
         case Tag.receipts: self = try reader.readCase(Self.receipts)
         case Tag.deleted: self = try reader.readCase(Self.deleted)
         case let tag: throw reader.unknown("message effect", tag: tag)
@@ -99,7 +105,8 @@ extension DeliveryEvent: ByteCodable {
         case .appended(_, let entry, let readers, _):
             entry.encodedBytesEstimate + readers.count * 8 + 32
         case .marked(_, _, let others, _): 64 + others.count * 8
-        case .threadChanged(let update): 32 + update.members.count * 56
+        case .threadChanged(let update), .threadChangedEarlier(let update):
+            32 + update.members.count * 56
         case .receipts(let marks, let readers, _): 16 + marks.count * 48 + readers.count * 8
         case .deleted(_, let members): 16 + members.count * 8
         }

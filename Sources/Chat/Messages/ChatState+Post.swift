@@ -62,8 +62,9 @@ extension ChatState {
         let followers = lifetime.map { recordRecipients(of: post, lasting: $0, in: thread, rules) }
         let outcome = announceMessage(
             by: post.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
-        announce(
-            thread?.first, to: followers ?? [], isAfterReading: false, under: rules, into: &effects)
+        if let first = thread?.first, let followers {
+            announceReplies(in: first, to: followers, under: rules, into: &effects)
+        }
         return outcome
     }
 

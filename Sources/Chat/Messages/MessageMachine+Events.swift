@@ -48,6 +48,14 @@ extension MessageMachine {
         case .threadChanged(var update):
             update.members.removeAll { !isHere($0.user) }
             if !update.members.isEmpty { events.append(.threadChanged(update)) }
+        case .repliesChanged(let replies):
+            let here = replies.followers.filter { isHere($0.user) }
+            guard !here.isEmpty else { return }
+            let rules = self.rules
+            let found: [DeliveryEvent]? = chats.withChat(replies.chat) { state, _ in
+                state.events(after: replies, for: here, under: rules)
+            }
+            events += found ?? []
         case .deleted(let chat, _, let members):
             let here = members.filter(isHere)
             if !here.isEmpty { events.append(.deleted(chat: chat, members: here)) }
@@ -103,7 +111,8 @@ extension MessageMachine {
             guard let event = event(of: mark, left: left, where: isHere) else { return 0 }
             writer.write(event)
             return 1
-        case .marked(_, _, hasReceipt: false), .receipts, .threadChanged, .deleted: break
+        case .marked(_, _, hasReceipt: false), .receipts, .threadChanged, .repliesChanged, .deleted:
+            break
         case .answered, .retracted: return 0
         }
         // The general, slower path: make the events first, and then encode them.

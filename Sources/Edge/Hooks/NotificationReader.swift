@@ -82,7 +82,7 @@ struct NotificationReader: HookReader {
                 for position in positions {
                     reads.recordRetraction(for: position, author: author, at: now)
                 }
-            case .answered, .receipts: break
+            case .answered, .receipts, .repliesChanged: break
             }
         }
         return hadReads ? due : .earliest(due, reads.nextDue)

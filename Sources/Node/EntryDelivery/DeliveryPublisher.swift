@@ -32,8 +32,10 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
     /// The index in `recent` of the first effect that is still kept.
     private var recentHead = 0
+    /// The sum of the weights of the effects that are still kept.
+    private var recentWeight = 0
     private var start: LogIndex
-    /// The number of effects since the last `reportToAll`.
+    /// The weight of the effects since the last `reportToAll`.
     private var unreportedCount = 0
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
     /// Set while all subscribers have the same cursor, so that `stream` need not visit each of
@@ -65,12 +67,16 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             let applied = effects.removeFirst()
             // A snapshot may have replaced the entry before its effect was recorded.
             guard applied.index > start, Machine.isStreamed(applied.effect) else { continue }
+            let weight = Machine.weight(of: applied.effect)
             recent.append(applied)
-            unreportedCount += 1
+            recentWeight += weight
+            unreportedCount += weight
         }
-        let excess = recent.count - recentHead - settings.recentEffectsMaximum
-        guard excess > 0 else { return }
-        recentHead += excess
+        guard recentWeight > settings.recentEffectsMaximum else { return }
+        while recentWeight > settings.recentEffectsMaximum {
+            recentWeight -= Machine.weight(of: recent[recentHead].effect)
+            recentHead += 1
+        }
         start = max(start, recent[recentHead - 1].index)
         recentHead -= recent.removeChunks(before: recentHead)
     }
@@ -78,7 +84,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// A snapshot replaced entries that this node never applied.
     mutating func restart(at applied: LogIndex) {
         recent = ChunkedArray()
-        recentHead = 0
+        (recentHead, recentWeight) = (0, 0)
         start = applied
         unsubscribeAll()
     }

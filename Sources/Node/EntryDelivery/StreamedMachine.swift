@@ -17,6 +17,9 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// Whether the events of `effect` may wait until something else is sent to their node.
     static func isDeferrable(_ effect: Effect) -> Bool
 
+    /// How often the effect counts towards `recentEffectsMaximum`: more than once if it is large.
+    static func weight(of effect: Effect) -> Int
+
     /// Adds the effect's events for one node. `isHere` says whether a user is connected to that
     /// node.
     func addEvents(of effect: Effect, where isHere: (UserID) -> Bool, to events: inout [Event])
@@ -44,7 +47,7 @@ extension MembershipEvent: StreamedEvent {
 extension MessageMachine: StreamedMachine {
     package static func isStreamed(_ effect: AppliedChange) -> Bool {
         switch effect {
-        case .appended, .deleted, .marked, .receipts, .threadChanged: true
+        case .appended, .deleted, .marked, .receipts, .threadChanged, .repliesChanged: true
         case .answered, .retracted: false
         }
     }
@@ -52,8 +55,14 @@ extension MessageMachine: StreamedMachine {
     package static func isDeferrable(_ effect: AppliedChange) -> Bool {
         switch effect {
         case .appended, .deleted: false
-        case .marked, .receipts, .threadChanged, .answered, .retracted: true
+        case .marked, .receipts, .threadChanged, .repliesChanged, .answered, .retracted: true
         }
+    }
+
+    /// 128 followers take 3 KiB, so the default of 16,384 effects keeps at most 48 MiB of them.
+    package static func weight(of effect: AppliedChange) -> Int {
+        guard case .repliesChanged(let replies) = effect else { return 1 }
+        return 1 + replies.followers.count / 128
     }
 }
 extension MembershipMachine: StreamedMachine {
@@ -61,6 +70,7 @@ extension MembershipMachine: StreamedMachine {
 
     package static func isStreamed(_ effect: MembershipEffect) -> Bool { true }
     package static func isDeferrable(_ effect: MembershipEffect) -> Bool { false }
+    package static func weight(of effect: MembershipEffect) -> Int { 1 }
 
     package func addEvents(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool,

@@ -205,6 +205,9 @@ extension Feature {
     /// Nodes connect to each other with TLS and a pre-shared key, and other machines need TLS or a
     /// place in `trustedNetworks`. Before, all used plain text unless `tls.required` forbade it.
     @inlinable public static var keyedLinks: Self { Self(since: .eighth) }
+    /// Only the leader counts what is unread after a reply, and may leave out the chat's counts.
+    /// Before, every replica counted for all followers.
+    @inlinable public static var lateReplies: Self { Self(since: .eighth) }
     /// A bot can be in many more chats than a person. Before, both had the same limit.
     @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if

@@ -43,7 +43,13 @@ extension GatewayInstance {
         case .receipts(let marks, let readers, let membersCount):
             receipts.add(marks, for: readers, membersCount: Int(membersCount), at: now.monotonic)
         case .threadChanged(let update):
-            for member in update.members { push(.thread(update, for: member), to: member.user) }
+            for member in update.members {
+                push(.thread(update, for: member, left: member.left), to: member.user)
+            }
+        case .threadChangedEarlier(let update):
+            for member in update.members {
+                push(.thread(update, for: member, left: nil), to: member.user)
+            }
         case .deleted(let chat, let members):
             for user in members {
                 if !gaps.isEmpty { gaps.recordRemoval(of: user, from: chat, in: delivery.group) }

@@ -46,8 +46,10 @@ struct ClientSession: Sendable {
             return .change(.chat(change))
         }
 
-        static func thread(_ update: ThreadUpdate, for member: ThreadUpdate.Member) -> Push {
-            var change = ConversationChange(of: update.chat, read: member.read, left: member.left)
+        static func thread(
+            _ update: ThreadUpdate, for member: ThreadUpdate.Member, left: UnreadCounts?
+        ) -> Push {
+            var change = ConversationChange(of: update.chat, read: member.read, left: left)
             (change.thread, change.threadRead) = (update.thread, member.state.read)
             if update.thread != nil { change.threadState = member.state }
             return .change(.chat(change))

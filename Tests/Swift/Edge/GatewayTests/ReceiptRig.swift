@@ -84,7 +84,7 @@ struct ReceiptRig {
             case .marked(_, _, let others, _): streamedCount += 1 + others.count
             case .receipts(let marks, let readers, _):
                 streamedCount += marks.count + readers.count
-            case .appended, .threadChanged, .deleted: continue
+            case .appended, .threadChanged, .threadChangedEarlier, .deleted: continue
             }
             rig.deliver(event)
         }

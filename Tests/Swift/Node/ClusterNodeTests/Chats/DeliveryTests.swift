@@ -150,6 +150,41 @@ struct DeliveryTests {
         #expect(phone.positions(of: scene.chat) == [3])
     }
 
+    @Test(
+        "tells a follower once of late replies, also in full batches and from a new leader",
+        arguments: [1, 512], [false, true])
+    func lateReplies(batchSize: Int, changesLeader: Bool) throws {
+        var scene = try Scene { $0.delivery.batchEffectsMaximum = batchSize }
+        let leader = try #require(scene.cluster.leader(of: scene.group))
+        let home = try scene.cluster.follower(of: scene.group)
+        let other = 3 - leader - home
+        try scene.post(1...1, at: home)
+        var phone = try Phone(scene.persons[home], at: home, in: &scene.cluster)
+        scene.cluster.pass(.milliseconds(300))
+        scene.cluster.cutOff(home)
+        for number: UInt64 in 2...4 {
+            var draft = try MessageDraft(decoding: scene.cluster.draft(number, "\(number)"))
+            var extras = MessageExtras()
+            extras.thread = SequenceNumber(2)
+            draft.extras = extras
+            let _: SendReceipt = try scene.cluster.get(
+                .postMessage(scene.chat), draft.encoded(), by: scene.persons[other], at: other)
+        }
+        try scene.post(5...5, at: other)
+        if changesLeader { scene.cluster.kill(leader) }
+        scene.cluster.nodes[home].isCutOff = false
+        scene.cluster.pass(.seconds(5))
+        try phone.read(&scene.cluster)
+        #expect(phone.positions(of: scene.chat).suffix(4) == [3, 4, 5, 6])
+        var changes: [ConversationChange] = []
+        for case .change(_, .chat(let change)) in phone.frames where change.thread != nil {
+            changes.append(change)
+        }
+        try #require(changes.count == 1)
+        #expect(changes[0].unread == nil)
+        #expect(changes[0].threadState?.unread == 3)
+    }
+
     @Test("becomes a gap for a node that is overtaken while it catches up")
     func gapWhileCatchingUp() throws {
         var scene = try Scene {

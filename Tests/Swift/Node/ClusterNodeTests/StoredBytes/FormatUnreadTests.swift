@@ -123,7 +123,7 @@ struct FormatUnreadTests {
             cases: "entryDetail",
             [EntryDetail.replies(FormatValues.with(Self.replies) { $0.state = Self.state })])
         recording.tags = 2...255
-        try recording.add(cases: "event", except: [180], events)
+        try recording.add(cases: "event", except: [180, 234], events)
         #expect(try RowDetails(decoding: details.encoded()) == details)
         recording.add("rowDetails", details.encoded())
         try recording.compare(with: "unread-answers.txt", of: .fourth)

@@ -555,6 +555,13 @@ enum LargestSamples {
             members.map { Mark(chat: chat, user: $0.user, delivered: seq, read: seq) },
             readers: members.map(\.user), membersCount: .max),
         .deleted(chat: chat, members: members.map(\.user)),
+        .threadChangedEarlier(
+            ThreadUpdate(
+                chat: chat, thread: seq, isAfterReading: false,
+                members: members.map {
+                    ThreadUpdate.Member(
+                        user: $0.user, read: seq, left: UnreadCounts(), state: threadState)
+                })),
     ]
 
     // MARK: The coordination tree
