@@ -61,8 +61,12 @@ extension MessageMachine: StreamedMachine {
 
     /// 128 followers take 3 KiB, so the default of 16,384 effects keeps at most 48 MiB of them.
     package static func weight(of effect: AppliedChange) -> Int {
-        guard case .repliesChanged(let replies) = effect else { return 1 }
-        return 1 + replies.followers.count / 128
+        switch effect {
+        case .repliesChanged(let replies): 1 + replies.followers.count / 128
+        // Before format 8, a reply has counts for each follower, and 48 of these take as much.
+        case .threadChanged(let update): 1 + update.members.count / 48
+        case .appended, .deleted, .marked, .receipts, .answered, .retracted: 1
+        }
     }
 }
 extension MembershipMachine: StreamedMachine {

@@ -40,8 +40,10 @@ extension ChatState {
             // For the first reply, `named` has the users whom the first message mentions by name.
             let isNamed = !follows && choice == nil && thread.named?.users.contains(user) == true
             guard follows || isNamed || members[member].attends(to: reply) else { continue }
-            let index = members[member].openThread(
-                thread.first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
+            let index: Int =
+                known
+                ?? members[member].openThread(
+                    thread.first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
             if follows { members[member].threads[index].follow(after: beforeHead, choice: choice) }
             if isNamed, let author = thread.named?.by {
                 members[member].threads[index].firstMention =
@@ -149,7 +151,8 @@ extension ChatState {
     /// threads that are read, and last those with unread replies. It drops an eighth of the limit
     /// at once, so that it seldom has to sort.
     mutating func limitThreads() {
-        let count = members.reduce(0) { $0 + $1.threads.count }
+        var count = 0
+        for member in members.indices { count += members[member].threads.count }
         guard count > Self.threadPositionsMaximum else { return }
         var excess = count - Self.threadPositionsMaximum / 8 * 7
         let worths = members.flatMap { $0.threads.map(\.worth) }.sorted()

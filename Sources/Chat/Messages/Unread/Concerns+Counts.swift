@@ -46,12 +46,13 @@ extension Concerns {
     /// What is unread in the main conversation and all threads, without the counts of mentions.
     var unreadMessages: Tally {
         var tally = Tally()
-        count(member.main, of: nil, into: &tally)
-        for thread in member.threads where thread.mayHaveUnread {
+        let ignored = countRecent(after: member.unreadAfter, into: &tally) { _ in true }
+        if let older = member.main.older { count(older, of: nil, beside: ignored, into: &tally) }
+        for index in member.threads.indices where member.threads[index].mayHaveUnread {
+            guard let older = member.threads[index].position.older else { continue }
             let before = tally.counts.total
-            count(thread.position, of: thread.first, into: &tally)
-            // Another unread thread was dropped to make room for this one, and is not counted.
-            if thread.hasDisplacedUnread, tally.counts.total > before {
+            count(older, of: member.threads[index].first, beside: ignored, into: &tally)
+            if member.threads[index].hasDisplacedUnread, tally.counts.total > before {
                 tally.counts.hasMore = true
             }
         }
@@ -86,7 +87,12 @@ extension Concerns {
             return ThreadState(read: member.threadsRead, isFollowing: followsByDefault)
         }
         var tally = Tally()
-        if thread.mayHaveUnread { count(thread.position, of: first, into: &tally) }
+        if thread.mayHaveUnread {
+            let ignored = countRecent(after: thread.position.read, into: &tally) { $0 == first }
+            if let older = thread.position.older {
+                count(older, of: first, beside: ignored, into: &tally)
+            }
+        }
         let mentionsCount = thread.position.mentions.count(where: isPresent(mention:))
         return ThreadState(
             read: thread.position.read, unread: UInt64(tally.counts.total),
@@ -94,36 +100,58 @@ extension Concerns {
             isFollowing: thread.choice ?? (thread.isFollowed || followsByDefault))
     }
 
-    /// Counts what is unread in the thread with this first message, or in the main conversation for
-    /// nil.
-    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
-    {
-        // The blocked and erased authors of recent messages that would otherwise be unread.
-        var ignored: [UserID] = []
-        let last = first.flatMap(member.thread).map { member.threads[$0].last }
-        for message in recent.messages(after: max(position.read, hidden.cleared)) {
-            if let last, message.seq > last { break }
-            guard message.thread == first else { continue }
-            if isUnread(message) {
+    /// Counts the unread ones among the recent messages after `seq`, in one pass for all threads.
+    /// Returns those that would be unread if their authors were not blocked or erased.
+    ///
+    /// - Parameter isCounted: gets a thread's first message, or nil for the main conversation.
+    private func countRecent(
+        after seq: SequenceNumber, into tally: inout Tally,
+        in isCounted: (SequenceNumber?) -> Bool
+    ) -> [RecentMessage] {
+        var ignored: [RecentMessage] = []
+        // The previous reply's thread, and its index in `member.threads`. Replies come in runs.
+        var known: (first: SequenceNumber, index: Int?) = (.zero, nil)
+        for message in recent.messages(after: max(seq, hidden.cleared))
+        where message.author != member.user && isCounted(message.thread) {
+            var hasDisplacedUnread = false
+            if let first = message.thread {
+                if first != known.first { known = (first, member.thread(first)) }
+                guard let index = known.index, member.threads[index].hasUnread(message.seq) else {
+                    continue
+                }
+                hasDisplacedUnread = member.threads[index].hasDisplacedUnread
+            } else if message.seq <= member.read {
+                continue
+            }
+            if isPresent(message) {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)
-            } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
-                ignored.append(message.author)
+                // Another unread thread was dropped to make room for this one, and is not counted.
+                if hasDisplacedUnread { tally.counts.hasMore = true }
+            } else if !hears(message.author) {
+                ignored.append(message)
             }
         }
-        if let older = position.older { count(older, beside: ignored, into: &tally) }
+        return ignored
     }
 
-    /// - Parameter ignored: the blocked and erased authors of recent messages that would otherwise
-    ///   be unread.
-    private func count(_ all: OlderMessages, beside ignored: [UserID], into tally: inout Tally) {
+    /// Counts the older messages of the thread with this first message, or of the main conversation
+    /// for nil.
+    ///
+    /// - Parameter ignored: what `countRecent` has returned.
+    private func count(
+        _ all: OlderMessages, of first: SequenceNumber?, beside ignored: [RecentMessage],
+        into tally: inout Tally
+    ) {
         guard let older = presentPart(of: all) else { return }
         // A sum without an `author` mixes several authors. It may contain many messages of a
         // blocked sender who has no separate sum. It must not count in full, but must not hide
         // unread messages either. So it counts as one message, and sets `hasMore`.
         let mayCountHidden =
             older.sums.contains { $0.author == nil }
-            && ignored.contains { user in !all.sums.contains { $0.author == user } }
+            && ignored.contains { message in
+                message.thread == first && !all.sums.contains { $0.author == message.author }
+            }
         var count = older.count
         if mayCountHidden {
             count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })

@@ -4,27 +4,35 @@ internal import Base
 // by the `seq` of its first message. A member who has no element in `threads` for it has read it up
 // to `threadsRead`.
 extension MemberState {
-    /// The index in `threads` of the thread with this first message.
-    func thread(_ first: SequenceNumber) -> Int? {
+    /// The index in `threads` of the thread with this first message. Inlined, because a call would
+    /// copy the member's state.
+    @inline(__always) func thread(_ first: SequenceNumber) -> Int? {
         let index = threads.indices.lowerBound { threads[$0].first < first }
         return index < threads.count && threads[index].first == first ? index : nil
     }
 
     /// The member's read position in the thread with this first message.
-    func read(in first: SequenceNumber) -> SequenceNumber {
-        thread(first).map { threads[$0].position.read } ?? threadsRead
+    @inline(__always) func read(in first: SequenceNumber) -> SequenceNumber {
+        guard let index = thread(first) else { return threadsRead }
+        return threads[index].position.read
     }
 
     /// Nothing up to here is unread, in the main conversation or in any thread.
     var unreadAfter: SequenceNumber {
-        threads.reduce(read) { $1.mayHaveUnread ? min($0, $1.position.read) : $0 }
+        var lowest: SequenceNumber = read
+        for index in threads.indices where threads[index].mayHaveUnread {
+            lowest = min(lowest, threads[index].position.read)
+        }
+        return lowest
     }
 
     /// The member's unread mentions in the main conversation and all threads, in no order.
     var allMentions: [SequenceNumber] {
-        threads.reduce(main.mentions) {
-            $1.position.mentions.isEmpty ? $0 : $0 + $1.position.mentions
+        var all: [SequenceNumber] = main.mentions
+        for index in threads.indices where !threads[index].position.mentions.isEmpty {
+            all += threads[index].position.mentions
         }
+        return all
     }
 
     /// Whether the message is in the main conversation, is in a thread that the member follows, or

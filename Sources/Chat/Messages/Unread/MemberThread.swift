@@ -84,6 +84,11 @@ struct MemberThread: Sendable {
     /// the member.
     func includes(_ seq: SequenceNumber) -> Bool { follows(seq) || position.mentions.contains(seq) }
 
+    /// Whether another user's reply at `seq` is relevant and not read yet.
+    @inline(__always) func hasUnread(_ seq: SequenceNumber) -> Bool {
+        seq > position.read && seq <= last && includes(seq)
+    }
+
     /// Keeps the earlier start if the member follows already.
     mutating func follow(after seq: SequenceNumber, choice: Bool?) {
         (followsAfter, self.choice) = (followsAfter ?? seq, choice)

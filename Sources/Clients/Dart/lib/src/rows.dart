@@ -65,7 +65,7 @@ RowUpdate rowAfterEntry(Json entry, Json row, String user, Set<String> blocked) 
   var preview = ChatRow(row).preview?.json;
   next.removeWhere((name, _) => entryFields.contains(name));
   final isHandshake = entry['epoch'] != null || entry.flag('proposal');
-  // A frame with counts follows each reply that is relevant to the user.
+  // A `read` frame follows the replies that are relevant to the user.
   if (isMessage && !isHandshake && !blocked.contains(from) && (thread == null || isOwn)) {
     preview = entry;
     next['active'] = entry['time'];
