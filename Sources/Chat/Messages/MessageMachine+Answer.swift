@@ -34,6 +34,7 @@ extension MessageMachine {
             return respond(to: decoded)
         }
         refreshList(of: shown)
+        keepTotals(of: shown)
         let reading = list(of: shown, since: since, before: before, limit: limit, seen: seen)
             .withWholeRows
         guard let answer = reading.answerFromMemory else { return .reading(reading) }

@@ -21,7 +21,7 @@ struct HeadsReading: EntryReading {
     /// again, going back from the newest unread message.
     private static let previewMessagesMaximum = 64
     /// A page ends at this size, because its answer must fit one frame between nodes. The limit is
-    /// high, because the answer has whole messages, of which clients get only previews.
+    /// high, because the answer may have whole messages, of which clients get only previews.
     static let listBytesMaximum = 8 << 20
 
     /// The log index at which the chats were read.
@@ -39,6 +39,8 @@ struct HeadsReading: EntryReading {
     private var fresh: [ChatID] = []
     /// Whether the query asks for rows with all their `RowDetails`.
     private(set) var hasWholeRows = false
+    /// Whether the answer has only the beginning of long texts.
+    var cutsTexts = false
     private var heads: [ChatHead] = []
     /// One source for each row of `heads` that is not complete yet, in the same order.
     private var sources: [Source] = []
@@ -119,6 +121,7 @@ struct HeadsReading: EntryReading {
             if !sources.isEmpty, sources[sources.startIndex].history.chat == heads[row].chat {
                 try complete(&heads[row], from: sources.removeFirst(), load)
             }
+            if cutsTexts { heads[row].cutTexts() }
             bytes += heads[row].bytesEstimate
             if list != nil, bytes > Self.listBytesMaximum, row > 0 {
                 heads.removeSubrange(row...)

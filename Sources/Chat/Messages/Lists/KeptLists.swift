@@ -55,7 +55,12 @@ struct KeptLists: Sendable {
         fileprivate var isUsed = false
 
         fileprivate var bytesEstimate: Int {
-            640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
+            var bytes: Int = 640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
+            if let shown: ShownChats = list.shownTotals?.shown {
+                bytes += 8 * shown.counted.except.count + 24 * shown.counted.archived.count
+                bytes += 16 * shown.cleared.count
+            }
+            return bytes
         }
 
         /// Whether the lines of unchanged chats are still right. `recount` is when the first unread
@@ -170,6 +175,12 @@ struct KeptLists: Sendable {
             }
         }
         evict(sparing: user)
+    }
+
+    /// - Precondition: the user's list is up to date.
+    mutating func keep(_ totals: UnreadTotals, as shown: ShownChats) {
+        update(shown.counted.user) { $0.list.shownTotals = (shown, totals) }
+        evict(sparing: shown.counted.user)
     }
 
     // MARK: Memory

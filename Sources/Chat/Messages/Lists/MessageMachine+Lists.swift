@@ -30,6 +30,7 @@ extension MessageMachine {
         let found = list.chats(since: since, before: before, limit: limit + 1)
         var reading = HeadsReading(of: self, list: (found.count, totals(of: list, as: chats)))
         reading.timeline = timelines.cursorID(after: seen, at: applied.index)
+        reading.cutsTexts = rules.has(.cutRowTexts)
         let rows = kept?.rows ?? HashTable()
         for chat in found.prefix(limit) {
             // A cached row is valid until the user clears more of the chat, or one of its messages
@@ -145,7 +146,20 @@ extension MessageMachine {
         else {
             return PendingTotals(known: list.totals)
         }
+        if let shownTotals = list.shownTotals, shownTotals.shown == shown {
+            return PendingTotals(known: shownTotals.totals)
+        }
         return sum(of: list, as: shown)
+    }
+
+    /// Stores the totals with the user's cached list, unless they need a history file.
+    mutating func keepTotals(of shown: ShownChats) {
+        let basis = KeptLists.Basis(blocked: shown.blocked, chats.expiry)
+        guard let list = chats.lists[shown.counted.user, basis]?.list,
+            list.shownTotals?.shown != shown
+        else { return }
+        let pending: PendingTotals = totals(of: list, as: shown)
+        if pending.cleared.isEmpty { chats.lists.keep(pending.known, as: shown) }
     }
 
     private func sum(of list: UserList, as shown: ShownChats) -> PendingTotals {

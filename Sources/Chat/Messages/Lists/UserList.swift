@@ -31,6 +31,9 @@ struct UserList: Sendable {
     /// The unread totals of all chats, including those that the user has muted, or has cleared from
     /// their own view.
     private(set) var totals = UnreadTotals()
+    /// The totals under the settings with which the list was last served. Calculating them looks at
+    /// every line, so they are kept until a line changes.
+    var shownTotals: (shown: ShownChats, totals: UnreadTotals)?
     /// The earliest `recount` of all lines.
     private(set) var recount: WallTime?
     private var lastChange = LogIndex.zero
@@ -39,6 +42,7 @@ struct UserList: Sendable {
     mutating func replace(_ chats: HashTable<ChatID, Bool>, by new: [Line]) {
         lines.removeAll { chats[$0.place.chat] != nil }
         lines += new
+        shownTotals = nil
         // The sort is fast here, because most lines are in order already.
         lines.sort { $0.place < $1.place }
         totals = lines.reduce(UnreadTotals()) { $0 + UnreadTotals(ofChat: $1.unreadCount) }

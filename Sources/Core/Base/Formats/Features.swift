@@ -208,6 +208,9 @@ extension Feature {
     /// Only the leader counts what is unread after a reply, and may leave out the chat's counts.
     /// Before, every replica counted for all followers.
     @inlinable public static var lateReplies: Self { Self(since: .eighth) }
+    /// The rows of a chat list have only the beginning of a long text. Before, they had all of it,
+    /// because the gateway showed its hash.
+    @inlinable public static var cutRowTexts: Self { Self(since: .eighth) }
     /// A bot can be in many more chats than a person. Before, both had the same limit.
     @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if

@@ -290,15 +290,18 @@ extension ListRequest {
 
 extension ChatRequests.PendingList {
     fileprivate func firstQueries(to groups: [ReplicaGroupID]) -> [(MessageQuery, ReplicaGroupID)] {
-        guard let account else { return [] }
-        let uncounted = zip(account.settings, account.values).filter { !$1.mayBeCounted(at: time) }
-            .map(\.0)
-        var shown = ShownChats(account, of: wanted.user, except: uncounted)
-        shown.counted.archived = account.archived(at: time)
+        guard let account, let partitions else { return [] }
+        // Each group gets only the settings of its own chats.
+        let plain = ShownChats(
+            CountedChats(user: wanted.user, except: []), blocked: account.blocked)
+        var shares = SortedMap<ReplicaGroupID, ShownChats>()
+        for (chat, settings) in zip(account.settings, account.values) {
+            shares[partitions.group(of: chat), default: plain].add(settings, of: chat, at: time)
+        }
         return groups.map { group in
             let first: MessageQuery =
                 rejoinQuery(to: group)
-                ?? query(to: group, shown, before: wanted.before, limit: share)
+                ?? query(to: group, shares[group] ?? plain, before: wanted.before, limit: share)
             return (first, group)
         }
     }
@@ -474,10 +477,28 @@ extension ChatRequests.PendingList {
             page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)
-            for (chat, settings) in zip(account.settings, account.values) {
-                page.settings[chat] = settings
+            let chats: [ChatID] = account.settings
+            for row in page.heads.indices {
+                let chat: ChatID = page.heads[row].chat
+                let place: Int = chats.indices.lowerBound { chats[$0] < chat }
+                guard place < chats.count, chats[place] == chat else { continue }
+                page.settings[chat] = account.values[place]
             }
         }
         return page
+    }
+}
+
+extension ShownChats {
+    /// - Precondition: chats are added in ascending order.
+    fileprivate mutating func add(_ settings: ChatSettings, of chat: ChatID, at now: WallTime) {
+        if let point = settings.returnsAfter(at: now) {
+            counted.archived.append(ArchivedChat(chat: chat, point: point))
+        } else if !settings.isCounted(at: now) {
+            counted.except.append(chat)
+        }
+        if settings.hiddenThrough > .zero {
+            cleared.append(ClearedChat(chat: chat, through: settings.hiddenThrough))
+        }
     }
 }

@@ -41,6 +41,29 @@ struct UnreadRequestsTests {
         #expect(asked == [HiddenMessages(from: [UserID(9)])])
     }
 
+    @Test mutating func `a group gets the settings of its own chats only`() {
+        let wanted = ListRequest(user: user, since: [], before: nil, limit: 3)
+        requests.askList(wanted, for: RequestID(1))
+        let chats: [ChatID] = (1...40).map { ChatID(UInt64($0)) }
+        var archived = ChatSettings()
+        archived.isArchived = true
+        let account = UserChatList(
+            position: 1, count: 40, partitions: PartitionID.everyPartition, settings: chats,
+            values: [ChatSettings](repeating: archived, count: chats.count),
+            updates: UserUpdateList(through: LogIndex(77), []))
+        requests.found(.found(.chatList(account)), partitions, for: RequestID(1), at: start)
+        let map = partitions
+        var sent: [ChatID] = []
+        for case .query(.shownList(let shown, _, _, _, _), let asked, _)
+            in requests.takeDirectives()
+        {
+            let own: [ChatID] = chats.filter { map.group(of: $0) == asked }
+            #expect(shown.counted.except == own)
+            sent += shown.counted.except
+        }
+        #expect(sent.sorted() == chats)
+    }
+
     @Test mutating func `marks are merged by read scope, and none reads more than it did`() throws {
         func mark(_ seq: UInt64, in readScopes: ThreadFilter) -> Mark {
             Mark(chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq), in: readScopes)
