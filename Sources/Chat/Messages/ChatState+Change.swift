@@ -28,6 +28,8 @@ extension ChatState {
         }
         // A membership group that has lost the deletion in a recovery may decide further changes.
         guard !isDeleted else { return recordChange() }
+        let wasComplete: Bool = hasAllFormerMembers
+        defer { recordFormerMembers(wasComplete: wasComplete, under: rules) }
         // An import may ask for an earlier time. `entryTime` keeps it from going before the last
         // entry.
         var position = position

@@ -16,6 +16,8 @@ struct ChatState: Sendable {
     var history: HistoryAccess
     /// A deleted chat has no members, title or settings, and gets no further entry.
     var isDeleted = false
+    /// Records `hasAllFormerMembers` in a chat that has too many users for it to be evident.
+    var isFormerMembersComplete = false
     var title: String
     /// The settings of a group chat, and its silenced members, who may not write for a while. Nil
     /// while the chat has never had either.
@@ -71,6 +73,7 @@ struct ChatState: Sendable {
     var needsRow: Bool {
         recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || storedRare != nil
             || !endedMemberships.isEmpty || isDeleted || entries.boundary != nil
+            || isFormerMembersComplete
     }
 
     /// Roughly its size in memory, without its entries.
@@ -117,6 +120,25 @@ struct ChatState: Sendable {
         }
         if entry.kind == .leave { formerMembers += entry.users }
         formerMembers.removeFirst(max(0, formerMembers.count - Self.formerMembersMaximum))
+    }
+
+    /// True only if `formerMembers` has certainly never dropped a user, which it does when it is
+    /// full. It shrinks again only when users rejoin. So if it was full, the room in it is at most
+    /// the number of members, and at most that of the entries that are not messages, since each
+    /// join is one. `head` counts all entries, and `ord` the messages.
+    var hasAllFormerMembers: Bool {
+        let room = Self.formerMembersMaximum - formerMembers.count
+        if isFormerMembersComplete, room > 0 { return true }
+        return members.count < room || head.rawValue - entries.ord <= room
+    }
+
+    /// Call it after the members or former members may have changed.
+    ///
+    /// - Parameter wasComplete: `hasAllFormerMembers` before that change.
+    mutating func recordFormerMembers(wasComplete: Bool, under rules: MessageRules) {
+        guard rules.has(.completeFormerMembers) else { return }
+        let room = Self.formerMembersMaximum - formerMembers.count
+        isFormerMembersComplete = wasComplete && room > 0 && members.count >= room
     }
 
     // MARK: Client ids of flushed messages

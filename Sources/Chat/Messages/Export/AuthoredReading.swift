@@ -104,25 +104,14 @@ extension MessageMachine {
         chats.withChat(chat) { state, _ in
             let member = state.memberIndex(of: user)
             guard after < state.head, !state.isDeleted else { return nil }
-            if member == nil, !state.mayHaveHad(user) { return nil }
+            if member == nil, state.hasAllFormerMembers, !state.formerMembers.contains(user) {
+                return nil
+            }
             var readable: SequenceNumber?
             if let member { readable = state.lowestReadable(by: member) }
             return AuthoredReading.Source(
                 history: chats.history(of: state), after: after, readable: readable)
         }
-    }
-}
-
-extension ChatState {
-    /// False only if the user has certainly never been a member. `formerMembers` drops users only
-    /// when it is full. It shrinks again only when users rejoin. So the room in it is at most the
-    /// number of members, and at most that of the entries that are not messages, since each join is
-    /// one. With more room than that, it cannot have been full. `head` counts all entries, and
-    /// `ord` the messages.
-    fileprivate func mayHaveHad(_ user: UserID) -> Bool {
-        let room = Self.formerMembersMaximum - formerMembers.count
-        let mayHaveBeenFull = members.count >= room && head.rawValue - entries.ord > room
-        return mayHaveBeenFull || formerMembers.contains(user)
     }
 }
 

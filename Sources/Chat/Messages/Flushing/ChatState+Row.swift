@@ -6,9 +6,9 @@ internal import MessageWire
 /// has touched lately stay in memory in this form.
 ///
 ///     chat (8 bytes), entries.end, changedAt, count of members, recent, members,
-///     entries.boundary, kind, history, title, membersVersion, groupRules, changes,
-///     aheadMilliseconds, newestFormerID, formerMembers, pins, authors, storedRare,
-///     endedMemberships
+///     entries.boundary, kind, history, title, membersVersion, isFormerMembersComplete,
+///     groupRules, changes, aheadMilliseconds, newestFormerID, formerMembers, pins, authors,
+///     storedRare, endedMemberships
 ///
 /// What a chat list needs comes first. `ChatState` explains the fields. Each member's id is stored
 /// as its distance from the previous member's.
@@ -136,7 +136,9 @@ extension ChatState {
         writer.writeVarint(count: title.utf8.count)
         if !title.isEmpty { writer.writeRaw(Bytes(title)) }
         writer.writeVarint(membersVersion)
-        writer.write(optional: groupRules?.read { $0 })
+        let isComplete: Bool? = isFormerMembersComplete ? true : nil
+        let rules: GroupRules? = groupRules?.read { $0 }
+        writer.write(added: .completeFormerMembers, isComplete, before: rules)
         writer.writeVarint(count: changes.count)
         for seq in changes { writer.writeVarint(seq.rawValue) }
         writer.writeVarint(signed: aheadMilliseconds)
@@ -177,7 +179,9 @@ extension ChatState {
         recent = try start.recent(withMessages: true)
         membersDidChange()
         membersVersion = try reader.readVarint(upTo: 1 << 62)
-        if let rules = try reader.readOptional(GroupRules.self) { groupRules = Boxed(rules) }
+        let added: (Bool?, GroupRules?) = try reader.read(added: .completeFormerMembers)
+        isFormerMembersComplete = added.0 ?? false
+        if let rules = added.1 { groupRules = Boxed(rules) }
         for _ in 0..<(try reader.readVarintCount()) {
             changes.append(try reader.readPosition(after: .zero, upTo: end.head))
         }

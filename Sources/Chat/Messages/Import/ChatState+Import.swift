@@ -94,7 +94,9 @@ extension ChatState {
         if let member {
             members[member].newestID = max(members[member].newestID, imported.time)
         } else {
+            let wasComplete: Bool = hasAllFormerMembers
             recordFormerAuthor(imported.from)
+            recordFormerMembers(wasComplete: wasComplete, under: rules)
         }
         return .stored(head)
     }

@@ -211,6 +211,9 @@ extension Feature {
     /// The rows of a chat list have only the beginning of a long text. Before, they had all of it,
     /// because the gateway showed its hash.
     @inlinable public static var cutRowTexts: Self { Self(since: .eighth) }
+    /// A large chat records that its list of former members is complete. Before, an export read the
+    /// chat unless its few entries proved that.
+    @inlinable public static var completeFormerMembers: Self { Self(since: .eighth) }
     /// A bot can be in many more chats than a person. Before, both had the same limit.
     @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if

@@ -64,8 +64,17 @@ struct ExportTests {
         #expect(try group.export(of: 2).map(\.details.count) == [0])
     }
 
-    @Test func `has a chat that has forgotten her`() throws {
-        var group = try TestGroup(users: Array(1...1_030))
+    private func chat(of usersCount: UInt64, in format: ClusterFormat) throws -> TestGroup {
+        var group = TestGroup()
+        group.rules.version = MachineRules.newestVersion(in: format)
+        group.machine.follow(group.rules)
+        _ = try group.create(users: Array(1...usersCount))
+        return group
+    }
+
+    @Test(arguments: [ClusterFormat.first, .eighth])
+    func `has a chat that has forgotten her`(format: ClusterFormat) throws {
+        var group = try chat(of: 1_030, in: format)
         _ = try group.post("long ago", by: 2)
         for user: UInt64 in 2...1_030 { _ = try group.change(user, .leave(UserID(user))) }
         // The list of former members is no longer full.
@@ -73,14 +82,18 @@ struct ExportTests {
         #expect(try group.restored().exportedTexts(of: 2) == ["long ago"])
     }
 
-    @Test func `reads nothing of a chat of others that has many reactions`() throws {
-        var group = try TestGroup(users: [1, 2])
+    @Test(arguments: [(2, .first), (1_500, .eighth)] as [(UInt64, ClusterFormat)])
+    func `reads nothing of a chat of others that has many reactions`(
+        usersCount: UInt64, format: ClusterFormat
+    ) throws {
+        var group = try chat(of: usersCount, in: format)
         _ = try group.post(by: 2)
         for number in 0..<1_100 {
             _ = try group.amend(2, .react(emoji: "+", isOn: number % 2 == 0), by: 1)
         }
         try group.restart(isFlushed: true)
-        #expect(group.loadsCount(of: .authored(AuthoredEntries(of: UserID(3), after: nil))) == 0)
+        let stranger = UserID(9_999)
+        #expect(group.loadsCount(of: .authored(AuthoredEntries(of: stranger, after: nil))) == 0)
         #expect(group.loadsCount(of: .authored(AuthoredEntries(of: UserID(2), after: nil))) > 0)
     }
 

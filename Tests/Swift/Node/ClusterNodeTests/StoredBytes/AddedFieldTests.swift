@@ -23,19 +23,21 @@ struct AddedFieldTests {
         }
     }
 
-    /// The snapshot of a message group whose only chat has one entry from before format 8.
-    private struct UpgradedChat: ByteCodable, Equatable {
+    /// The snapshot of a message group whose only chat has one entry, and has been in format 8.
+    private struct ChatSnapshot: ByteCodable, Equatable {
         let snapshot: Bytes
 
-        init() {
+        init(createdIn first: ClusterFormat, membersCount: UInt64) {
             var (machine, effects) = (MessageMachine(group: ReplicaGroupID(1)), [AppliedChange]())
             let (chat, user) = (ChatID(7), UserID(1))
+            let members: [ChatMember] = (1...membersCount).map {
+                ChatMember(user: UserID($0), role: $0 == 1 ? .owner : .member)
+            }
             let creation = MembershipChange.Action.create(
-                kind: .group, history: .all, title: "",
-                members: [ChatMember(user: user, role: .owner)])
+                kind: .group, history: .all, title: "", members: members)
             let steps: [(ClusterFormat, MessageCommand)] = [
                 (
-                    .seventh,
+                    first,
                     .change(MembershipChange(chat: chat, version: 1, actor: user, action: creation))
                 ),
                 (.eighth, .mark([Mark(chat: chat, user: user, read: SequenceNumber(1))])),
@@ -107,7 +109,7 @@ struct AddedFieldTests {
     ) -> (value: any ByteCodable & Equatable, format: ClusterFormat) {
         switch field {
         case .example: (Example(), .eighth)
-        case .digestBoundary: (UpgradedChat(), .eighth)
+        case .digestBoundary: (ChatSnapshot(createdIn: .seventh, membersCount: 1), .eighth)
         case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
         case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)
@@ -115,6 +117,8 @@ struct AddedFieldTests {
         case .frozenChat: (GroupSettings(isFrozen: true), .eighth)
         case .freedChats: (FreedChatSnapshot(), .eighth)
         case .freedDepartures: (freedDeparture, .eighth)
+        case .completeFormerMembers:
+            (ChatSnapshot(createdIn: .eighth, membersCount: 1_024), .eighth)
         }
     }
 
