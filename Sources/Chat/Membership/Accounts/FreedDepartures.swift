@@ -25,13 +25,16 @@ struct FreedDepartures: Sendable {
         }
     }
 
-    /// Returns the index of the oldest departure if that had to make room.
-    mutating func add(_ new: Departure) -> LogIndex? {
-        var kept: [Departure] = all.filter { $0.chat != new.chat }
-        let place: Int = kept.firstIndex { $0.index > new.index } ?? kept.count
-        kept.insert(new, at: place)
-        var dropped: LogIndex?
-        if kept.count > MembershipBounds.updatesMaximum { dropped = kept.removeFirst().index }
+    /// Returns the index of the newest departure that had to make room, if any. It packs all
+    /// departures anew, so add many at once.
+    mutating func add(_ new: [Departure]) -> LogIndex? {
+        // Used only for lookups, so its order does not matter.
+        let chats: Set<ChatID> = Set(new.map(\.chat))
+        var kept: [Departure] = all.filter { !chats.contains($0.chat) } + new
+        kept.sort { ($0.index, $0.chat) < ($1.index, $1.chat) }
+        let excess: Int = max(0, kept.count - MembershipBounds.updatesMaximum)
+        let dropped: LogIndex? = excess > 0 ? kept[excess - 1].index : nil
+        kept.removeFirst(excess)
         var writer: ByteWriter = ByteWriter()
         var last: Departure = Departure(index: .zero, chat: ChatID(0))
         for departure in kept {

@@ -42,10 +42,12 @@ public struct UserExtras: Sendable {
         formerChats.append(chat)
     }
 
-    /// Records that the user left a chat, which is now freed, at this log index.
-    public mutating func recordDeparture(fromFreed chat: ChatID, at index: LogIndex) {
-        let departure = FreedDepartures.Departure(index: index, chat: chat)
-        if let dropped: LogIndex = freedDepartures.add(departure) {
+    /// Records that the user left these chats, which are now freed, at these log indexes.
+    public mutating func recordDepartures(fromFreed chats: [(index: LogIndex, chat: ChatID)]) {
+        let departures: [FreedDepartures.Departure] = chats.map {
+            FreedDepartures.Departure(index: $0.index, chat: $0.chat)
+        }
+        if let dropped: LogIndex = freedDepartures.add(departures) {
             updates.forget(through: dropped)
         }
     }
@@ -55,8 +57,8 @@ public struct UserExtras: Sendable {
         freedDepartures = FreedDepartures()
     }
 
-    mutating func forgetDeparture(from chat: ChatID) {
-        formerChats = formerChats.filter { $0 != chat }
+    mutating func forgetDepartures(from chats: Set<ChatID>) {
+        formerChats = formerChats.filter { !chats.contains($0) }
     }
 }
 

@@ -89,15 +89,16 @@ struct UserState: Sendable {
 
     mutating func recordDeparture(from chat: ChatID) { extras[0].recordDeparture(from: chat) }
 
-    /// Keeps of a freed chat only what a device that was away needs, in a compact form.
-    mutating func forget(freed chat: ChatID) {
-        if formerChats.contains(chat) { extras[0].forgetDeparture(from: chat) }
-        let left: UserUpdate = .left(chat)
+    /// Keeps of freed chats only what a device that was away needs, in a compact form.
+    mutating func forget(freed ids: Set<ChatID>) {
         // A change would give the account its own copy of the shared `extras`.
-        guard extras[0].updates.all.contains(where: { $0.update == left }) else { return }
-        if let index: LogIndex = extras[0].updates.removeDeparture(from: chat) {
-            extras[0].recordDeparture(fromFreed: chat, at: index)
+        if formerChats.contains(where: { ids.contains($0) }) {
+            extras[0].forgetDepartures(from: ids)
         }
+        let departures = extras[0].updates.departures(from: ids)
+        guard !departures.isEmpty else { return }
+        extras[0].updates.removeDepartures(from: ids)
+        extras[0].recordDepartures(fromFreed: departures)
     }
 
     /// What a device has missed since this log index; nil if it must load its lists anew.

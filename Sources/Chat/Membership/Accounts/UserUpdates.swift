@@ -22,14 +22,23 @@ struct UserUpdates: Sendable {
         all.append((index, update))
     }
 
-    /// Removes the update that the user has left the chat, and returns its index.
-    mutating func removeDeparture(from chat: ChatID) -> LogIndex? {
-        let left: UserUpdate = .left(chat)
-        guard let place: Int = all.firstIndex(where: { $0.update == left }) else { return nil }
-        let index: LogIndex = all[place].index
-        // Unlike `remove`, this gives the memory back.
-        all = all.filter { $0.update != left }
-        return index
+    /// The updates that say that the user has left one of these chats.
+    func departures(from chats: Set<ChatID>) -> [(index: LogIndex, chat: ChatID)] {
+        var found: [(index: LogIndex, chat: ChatID)] = []
+        for one in all {
+            if case .left(let chat) = one.update, chats.contains(chat) {
+                found.append((one.index, chat))
+            }
+        }
+        return found
+    }
+
+    mutating func removeDepartures(from chats: Set<ChatID>) {
+        // Unlike `removeAll`, this gives the memory back.
+        all = all.filter { one in
+            guard case .left(let chat) = one.update else { return true }
+            return !chats.contains(chat)
+        }
     }
 
     /// Records that an update with this index was dropped.

@@ -56,6 +56,8 @@ extension MembershipMachine {
     /// them must wait for its outbox, so that the command is sent again.
     mutating func freeChats(_ freed: [FreedChat]) -> MembershipReply {
         var isComplete: Bool = true
+        // Each account is changed once, however many of the chats it had.
+        var left = SortedMap<UserID, [ChatID]>()
         for one in freed {
             if let place: Int = index(of: one.chat) {
                 // A recovery has lost the deletion, and the reconciliation will repeat it.
@@ -66,9 +68,10 @@ extension MembershipMachine {
                 }
                 freeChat(at: place)
             }
-            for user in one.formerMembers {
-                if let account: Int = index(of: user) { users[account].forget(freed: one.chat) }
-            }
+            for user in one.formerMembers { left[user, default: []].append(one.chat) }
+        }
+        for (user, ids) in left {
+            if let account: Int = index(of: user) { users[account].forget(freed: Set(ids)) }
         }
         return isComplete ? .recorded : .refused(.notAllowed)
     }

@@ -19,18 +19,24 @@ struct ChatSet: Sendable {
         return place < chats.count && chats[place] == chat
     }
 
-    /// - Precondition: the chats belong to this partition, and are not in the set yet.
+    /// - Precondition: the chats ascend, belong to this partition, and are not in the set yet.
     mutating func add(_ chats: [ChatID], to partition: Int) {
         guard !chats.isEmpty else { return }
         if partitions.isEmpty {
             partitions = [[ChatID]](repeating: [], count: Int(Limits.partitionsCount))
         }
-        // Appending to the old array could double its memory.
+        // Appending to the old array could double its memory. The old ids are copied in runs.
+        let old: [ChatID] = partitions[partition]
         var all: [ChatID] = []
-        all.reserveCapacity(partitions[partition].count + chats.count)
-        all.append(contentsOf: partitions[partition])
-        all.append(contentsOf: chats)
-        all.sort()
+        all.reserveCapacity(old.count + chats.count)
+        var start: Int = 0
+        for chat in chats {
+            let end: Int = (start..<old.count).lowerBound { old[$0] < chat }
+            all.append(contentsOf: old[start..<end])
+            all.append(chat)
+            start = end
+        }
+        all.append(contentsOf: old[start...])
         partitions[partition] = all
     }
 

@@ -5,6 +5,9 @@ internal import ChatTypes
 struct FreedChats: Sendable {
     /// The most ids, of chats and of users, in one command to the membership groups.
     private static let noticeIDsMaximum = 8_192
+    /// The most different users in such a command, unless its only chat has more. Each costs a pass
+    /// over the updates of that account.
+    private static let noticeUsersMaximum = 1_024
 
     /// With these, a late retry cannot create a chat again, a purge knows which chunks to drop, and
     /// a reconciliation finds the deletion.
@@ -19,7 +22,11 @@ struct FreedChats: Sendable {
     /// The chats of which the membership groups are told next.
     var nextNotice: [FreedChat] {
         var (start, idsCount): (Int, Int) = (untold.count, 0)
+        // Only counted, so its order does not matter.
+        var users: Set<UserID> = []
         while start > 0, idsCount < Self.noticeIDsMaximum {
+            users.formUnion(untold[start - 1].formerMembers)
+            if users.count > Self.noticeUsersMaximum, start < untold.count { break }
             start -= 1
             idsCount += 1 + untold[start].formerMembers.count
         }

@@ -8,6 +8,9 @@ extension MessageMachine {
     /// The most chats that one call of `moveOfRemovedHook` looks at, besides those of the partition
     /// that it has begun.
     private static let scannedChatsMaximum = 8_192
+    /// The most chats that one flush frees, besides those of the partition that it has begun. For
+    /// the others, `planFreeing` makes another purge pending.
+    private static let freedChatsMaximum = 65_536
 
     public func hasFreed(_ chat: ChatID) -> Bool { chats.erasures.freed.all.contains(chat) }
 
@@ -49,6 +52,7 @@ extension MessageMachine {
         guard rules.has(.freedChats), chats.erasures.beginsFullPurge else { return (freed, 0, 0) }
         var untold: [FreedChat] = []
         for partition in unfreed.partitions.indices where !unfreed.partitions[partition].isEmpty {
+            guard untold.count < Self.freedChatsMaximum else { break }
             var held = SortedMap<ChatID, UnfreedChats.Remains>()
             var ids: [ChatID] = []
             for (chat, remains) in unfreed.partitions[partition] {
@@ -69,7 +73,8 @@ extension MessageMachine {
     }
 
     /// Makes a full purge pending if it would free a chat. A deletion does that too, but its purge
-    /// may have passed over the chat, because a hook was behind or the format was older.
+    /// may have passed over the chat, because a hook was behind, the format was older, or there
+    /// were too many chats.
     ///
     /// - Parameter spans: if set, only their chats are looked at.
     mutating func planFreeing(among spans: [ChatSpan]? = nil) {

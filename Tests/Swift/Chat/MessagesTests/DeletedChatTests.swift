@@ -190,6 +190,24 @@ struct DeletedChatTests {
         #expect(group.machine.untoldFreedChats.isEmpty)
     }
 
+    @Test("is told to the membership groups in steps of at most 1,024 users")
+    mutating func toldInSteps() throws {
+        beginEighthFormat()
+        let chats: [ChatID] = [ChatID(101), ChatID(102), ChatID(103)]
+        for chat in chats {
+            let first: UInt64 = chat.rawValue * 1_000
+            let users: [UInt64] = Array(first..<first + 500)
+            _ = try group.create(chat, users: users)
+            _ = try group.change(2, by: first, .delete(members: users.map { UserID($0) }), in: chat)
+        }
+        try group.purge()
+        let told: [ChatID] = group.machine.untoldFreedChats.map(\.chat)
+        #expect(told.count == 2)
+        _ = try group.apply(.expiry(.confirmFreed(told)))
+        let rest: [ChatID] = group.machine.untoldFreedChats.map(\.chat)
+        #expect((told + rest).sorted() == chats)
+    }
+
     @Test("is gone from the flush on that frees it, also while that flush is not written")
     mutating func freedAtFlush() throws {
         beginEighthFormat()

@@ -83,8 +83,7 @@ struct AddedFieldTests {
 
     private static var freedDeparture: Stored<UserExtras> {
         var extras = UserExtras()
-        extras.recordDeparture(fromFreed: ChatID(2), at: LogIndex(300))
-        extras.recordDeparture(fromFreed: ChatID(5), at: LogIndex(200))
+        extras.recordDepartures(fromFreed: [(LogIndex(300), ChatID(2)), (LogIndex(200), ChatID(5))])
         return Stored(extras)
     }
 
