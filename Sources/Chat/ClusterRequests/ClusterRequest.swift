@@ -80,9 +80,8 @@ public struct ListedChats: Hashable, Sendable {
     /// Groups of the request that were split, or in which the user has left the last chat. The
     /// client's next cursor, which has a log index for each group, leaves them out.
     public var ended: [ReplicaGroupID] = []
-    /// Personal settings of the page's chats, where there are some. Used only for lookups, so its
-    /// order does not matter.
-    public var settings: [ChatID: ChatSettings] = [:]
+    /// Personal settings of the user's chats, where there are some.
+    public var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
     /// What has changed for the user besides the chats.
     public var updates: [UserUpdate] = []
     /// Whether the client must read everything again. That is so if its cursor is from before a

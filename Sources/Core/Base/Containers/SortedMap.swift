@@ -148,3 +148,4 @@ extension SortedMap: Sequence {
 }
 
 extension SortedMap: Equatable where Value: Equatable {}
+extension SortedMap: Hashable where Key: Hashable, Value: Hashable {}

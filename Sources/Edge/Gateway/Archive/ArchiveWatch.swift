@@ -66,7 +66,7 @@ struct ArchiveWatch: Sendable {
         // Do not take the archived chats from this list while a review runs. The list may have been
         // read before the archiving that caused the review.
         if lacksSettings(of: list.user), running[list.user] == nil {
-            record(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
+            record(list.settings.map { ($0.key, $0.value) }, of: list.user, at: now)
         }
         guard !list.settings.isEmpty else { return [] }
         var commands: [ClusterRequest] = []

@@ -477,12 +477,9 @@ extension ChatRequests.PendingList {
             page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)
-            let chats: [ChatID] = account.settings
-            for row in page.heads.indices {
-                let chat: ChatID = page.heads[row].chat
-                let place: Int = chats.indices.lowerBound { chats[$0] < chat }
-                guard place < chats.count, chats[place] == chat else { continue }
-                page.settings[chat] = account.values[place]
+            page.settings.reserveCapacity(account.settings.count)
+            for (chat, settings) in zip(account.settings, account.values) {
+                page.settings.append(settings, forKey: chat)
             }
         }
         return page
