@@ -52,8 +52,8 @@ extension MembershipMachine {
             return .counts(
                 users: UInt64(users.count), chats: UInt64(chats.keptCount),
                 outbox: UInt64(outboxCount))
-        case .chatList(let user, let since, let seen):
-            return chatList(of: user, since: since, seen: seen)
+        case .chatList(let user, let since, let seen, let known):
+            return chatList(of: user, since: since, seen: seen, known: known)
         case .revocations(let index): return revocations(after: index)
         case .awaitRevocations: return .revokedAt(revocations.lastIndex)
         case .devices(let user):
@@ -120,14 +120,24 @@ extension MembershipMachine {
     }
 
     private func chatList(
-        of user: UserID, since: LogIndex, seen: TimelinePosition?
+        of user: UserID, since: LogIndex, seen: TimelinePosition?, known: TimelinePosition?
     ) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
         var list = users[index].chatList(with: updates(of: index, since: since), at: applied.time)
         list.timeline = timelines.cursorID(after: seen, at: applied.index)
         list.lastRecovery = restores.lastRecovery
         list.blocked = users[index].friends.blocked
+        if let known, isUnchanged(index, since: known) {
+            (list.settings, list.values, list.hasSameSettings) = ([], [], true)
+        }
         return .chatList(list)
+    }
+
+    /// Whether the account has had no update since. Each change of a chat's settings makes one.
+    private func isUnchanged(_ index: Int, since known: TimelinePosition) -> Bool {
+        let missed: UserUpdateList = updates(of: index, since: known.index)
+        return missed.isComplete && missed.updates.isEmpty
+            && timelines.cursorID(after: known, at: applied.index) != TimelineID.lost
     }
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {

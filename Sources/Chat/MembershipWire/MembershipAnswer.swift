@@ -77,6 +77,8 @@ public struct UserChatList: Hashable, Sendable {
     public var settings: [ChatID]
     /// The settings of these chats, in the same order.
     public var values: [ChatSettings]
+    /// Whether `settings` and `values` are left out, because they are as at the query's `known`.
+    public var hasSameSettings: Bool = false
     public var updates: UserUpdateList
     /// The timeline to which the log indexes in this answer belong. A client's cursor includes it.
     public var timeline = TimelineID.unnamed
@@ -311,11 +313,17 @@ extension ListedChat: ByteCodable {
 
 extension UserChatList: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(position, count, partitions, settings, values, updates)
+        let isSame: Bool? = hasSameSettings ? true : nil
+        writer.write(position, count, partitions)
+        writer.write(added: .sameSettings, isSame, before: settings)
+        writer.write(values, updates)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (position, count, partitions, settings, values, updates) = try reader.readFields()
+        (position, count, partitions) = try reader.readFields()
+        let added: (Bool?, [ChatID]) = try reader.read(added: .sameSettings)
+        (hasSameSettings, settings) = (added.0 ?? false, added.1)
+        (values, updates) = try reader.readFields()
     }
 }
 

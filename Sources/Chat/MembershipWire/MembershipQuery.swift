@@ -20,8 +20,11 @@ public enum MembershipQuery: Hashable, Sendable {
     case counts
     /// Asks in which partitions the chats of `user` are, and what has changed for the user after
     /// `since`. The group checks `seen`, a cursor's position, which needs
-    /// `Feature.electionTimelines`.
-    case chatList(user: UserID, since: LogIndex, seen: TimelinePosition? = nil)
+    /// `Feature.electionTimelines`. `known` is the position of an earlier answer whose settings the
+    /// caller has kept, and needs `Feature.knownSettings`.
+    case chatList(
+        user: UserID, since: LogIndex, seen: TimelinePosition? = nil, known: TimelinePosition? = nil
+    )
     /// The revocations of tokens that this group has committed after the log index.
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
@@ -71,7 +74,8 @@ extension MembershipQuery: ByteCodable {
         case .invites(let query): writer.write(tag: 64, query)
         case .outbox(let chat, let limit): writer.write(tag: 4, chat, limit)
         case .counts: writer.write(tag: 5)
-        case .chatList(let user, let since, let seen):
+        case .chatList(let user, let since, let seen, let known):
+            if let known { return writer.write(tag: 232, user, since, seen, known) }
             guard let seen else { return writer.write(tag: 6, user, since) }
             writer.write(tag: 233, user, since, seen)
         case .revocations(let index): writer.write(tag: 7, index)
@@ -112,6 +116,10 @@ extension MembershipQuery: ByteCodable {
             self = .chatList(
                 user: try reader.read(), since: try reader.read(),
                 seen: try TimelinePosition(from: &reader))
+        case 232:
+            self = .chatList(
+                user: try reader.read(), since: try reader.read(), seen: try reader.readOptional(),
+                known: try TimelinePosition(from: &reader))
         case 7: self = .revocations(after: try reader.read())
         case 250: self = .awaitRevocations(try reader.read())
         case 8: self = .devices(of: try reader.read())

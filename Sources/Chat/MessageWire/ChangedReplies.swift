@@ -1,22 +1,16 @@
 public import Base
 
-/// An entry has added, deleted or edited a reply, and these members must learn what is unread now.
+/// An entry has added, deleted or edited a reply, so the thread's followers must learn what they
+/// have unread.
 ///
-/// A thread can have thousands of followers, and most are offline. So this has no counts: the
-/// leader counts for the connected followers when it makes the events.
+/// A thread can have thousands of followers, and most are offline. So this names none: the leader
+/// finds the connected ones, and counts for them, when it makes the events.
 public struct ChangedReplies: Hashable, Sendable {
-    /// A member's read positions as of the entry. The present ones may be further on, and must not
-    /// reach a device before the frames of the marks in between.
-    public struct Follower: Hashable, Sendable {
-        public let user: UserID
-        public let read: SequenceNumber
-        public let threadRead: SequenceNumber
-
-        public init(user: UserID, read: SequenceNumber, threadRead: SequenceNumber) {
-            self.user = user
-            self.read = read
-            self.threadRead = threadRead
-        }
+    public enum Cause: Hashable, Sendable {
+        /// The entry is a reply. Without mentions, it is relevant only to followers.
+        case reply(hasMentions: Bool)
+        /// The entry deletes or edits this reply.
+        case amendment(of: SequenceNumber)
     }
 
     public let chat: ChatID
@@ -25,17 +19,15 @@ public struct ChangedReplies: Hashable, Sendable {
     /// The entry, and the log index of its command.
     public let seq: SequenceNumber
     public let index: LogIndex
-    /// Ascending by user.
-    public let followers: [Follower]
+    public let cause: Cause
 
     public init(
-        chat: ChatID, thread: SequenceNumber, seq: SequenceNumber, index: LogIndex,
-        followers: [Follower]
+        chat: ChatID, thread: SequenceNumber, seq: SequenceNumber, index: LogIndex, cause: Cause
     ) {
         self.chat = chat
         self.thread = thread
         self.seq = seq
         self.index = index
-        self.followers = followers
+        self.cause = cause
     }
 }

@@ -52,6 +52,12 @@ public enum MessageQuery: Hashable, Sendable {
     case shownList(
         ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16,
         seen: TimelinePosition? = nil)
+    /// Like `shownList`, with the `ShownChats` of the user's last such query, which can be large.
+    /// The refusal `notFound` says that the replica has not kept one with this digest. Needs
+    /// `Feature.knownSettings`.
+    case keptList(
+        user: UserID, digest: UInt64, since: LogIndex, before: ListPlace?, limit: UInt16,
+        seen: TimelinePosition?)
     /// Like `row`, with the differences of `shownList`.
     case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber, blocked: [UserID] = [])
     /// Like `totals`, but what the user has cleared does not count as unread.
@@ -101,7 +107,7 @@ extension MessageQuery {
         case .dryRun(let post): post.chat
         case .attachment(let query): query.chat
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
-        case .shownList, .shownTotals, .notices, .authored: nil
+        case .shownList, .keptList, .shownTotals, .notices, .authored: nil
         }
     }
 }
@@ -168,6 +174,9 @@ extension MessageQuery: ByteCodable {
         case .shownList(let chats, let since, let before, let limit, let seen):
             writer.write(tag: seen == nil ? 97 : 233, chats, since, before, limit)
             if let seen { writer.write(seen) }
+        case .keptList(let user, let digest, let since, let before, let limit, let seen):
+            writer.write(tag: 232, user, digest, since, before)
+            writer.write(limit, seen)
         case .shownRow(let chat, let user, let cleared, let blocked):
             guard !blocked.isEmpty else { return writer.write(tag: 98, chat, user, cleared) }
             writer.write(tag: 128, chat, user, cleared, blocked)
@@ -222,6 +231,11 @@ extension MessageQuery: ByteCodable {
             self = .shownList(
                 try reader.read(), since: try reader.read(), before: try reader.readOptional(),
                 limit: try reader.read(), seen: try TimelinePosition(from: &reader))
+        case 232:
+            self = .keptList(
+                user: try reader.read(), digest: try reader.read(), since: try reader.read(),
+                before: try reader.readOptional(), limit: try reader.read(),
+                seen: try reader.readOptional())
         case 98:
             self = .shownRow(
                 chat: try reader.read(), user: try reader.read(), cleared: try reader.read())

@@ -20,7 +20,13 @@ extension MessageMachine {
     /// Like `respond`, but it also updates what is not replicated: the cache of chat lists,
     /// `badges`, and the count of unflushed bytes that searches have scanned.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
-        let decoded = Self.decode(query)
+        var decoded = Self.decode(query)
+        if case .success(.keptList(let user, let digest, let since, let end, let limit, let seen)) =
+            decoded, let shown: ShownChats = chats.lists.shown(to: user, digest: digest)
+        {
+            decoded = .success(
+                .shownList(shown, since: since, before: end, limit: limit, seen: seen))
+        }
         if case .success(.threads(let wanted)) = decoded, wanted.chat == nil {
             refreshList(of: wanted.shown)
         }
@@ -137,6 +143,8 @@ extension MessageMachine {
         case .list(let user, let since, let before, let limit, let uncounted):
             let chats = ShownChats(CountedChats(user: user, except: uncounted))
             return .reading(list(of: chats, since: since, before: before, limit: limit))
+        // Only `serve` looks into the cache.
+        case .keptList: return .now(.refused(.notFound))
         case .shownList(let chats, let since, let before, let limit, let seen):
             return .reading(
                 list(of: chats, since: since, before: before, limit: limit, seen: seen)

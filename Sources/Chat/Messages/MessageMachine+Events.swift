@@ -49,11 +49,9 @@ extension MessageMachine {
             update.members.removeAll { !isHere($0.user) }
             if !update.members.isEmpty { events.append(.threadChanged(update)) }
         case .repliesChanged(let replies):
-            let here = replies.followers.filter { isHere($0.user) }
-            guard !here.isEmpty else { return }
             let rules = self.rules
             let found: [DeliveryEvent]? = chats.withChat(replies.chat) { state, _ in
-                state.events(after: replies, for: here, under: rules)
+                state.events(after: replies, where: isHere, under: rules)
             }
             events += found ?? []
         case .deleted(let chat, _, let members):

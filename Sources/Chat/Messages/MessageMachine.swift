@@ -109,6 +109,7 @@ public struct MessageMachine: ReplicatedMachine {
         userChats = members.take()
         applied = snapshot.applied
         hooks = snapshot.hooks
+        unfreed.releaseAll(from: snapshot.hooks)
         chats = ChatTable(
             open: snapshot.open ?? [], packedPartitions: snapshot.packedPartitions,
             lastFlush: snapshot.lastFlush)
@@ -147,6 +148,9 @@ public struct MessageMachine: ReplicatedMachine {
         let outcome = outcome(of: command, into: &effects)
         for case .appended(let chat, let seq, _, _) in effects[earlier...] {
             hooks.recordEntry(seq, of: chat)
+        }
+        for case .deleted(let chat, _, _) in effects[earlier...] {
+            unfreed.release(chat, from: hooks)
         }
         return outcome
     }
@@ -407,11 +411,7 @@ public struct MessageMachine: ReplicatedMachine {
             guard isHere(batch.chat) else { return .refused(.notHere) }
             return MessageOutcome(carryOut(batch, knowing: findings))
         case .moveHook(let reader, let spans, let postponed):
-            let known = spans.compactMap { span in
-                chats.withChat(span.chat) { state, _ in (span, state.head) }
-            }
-            hooks.move(reader, past: known, postponed: postponed)
-            planFreeing(among: spans)
+            moveHook(reader, past: spans, postponed: postponed)
         case .attachment(let command): return MessageOutcome(carryOut(command, under: rules))
         case .erase(let user):
             erase(user)
@@ -423,6 +423,18 @@ public struct MessageMachine: ReplicatedMachine {
         case .expiry(let command): return MessageOutcome(carryOut(command))
         }
         return MessageOutcome(.marked)
+    }
+
+    private mutating func moveHook(
+        _ reader: Bytes, past spans: [ChatSpan], postponed: [Postponement]
+    ) {
+        let known = spans.compactMap { span in
+            chats.withChat(span.chat) { state, _ in (span, state.head) }
+        }
+        let hasReplacedReader: Bool = hooks.move(reader, past: known, postponed: postponed)
+        if hasReplacedReader { unfreed.releaseAll(from: hooks) }
+        for span in spans { unfreed.release(span.chat, from: hooks) }
+        planFreeing()
     }
 
     private mutating func carryOut(

@@ -26,6 +26,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     /// A batch ends with the entry that reaches this size. A frame between nodes may hold far more.
     private static var batchBytesMaximum: Int { 1 << 20 }
+    /// A batch also ends with the entry that reaches this sum of `workPerUser`. So a burst for
+    /// thousands of connected users is spread over several iterations of the event loop.
+    private static var batchWorkMaximum: Int { 32_768 }
 
     private let settings: DeliverySettings
     /// Effects in log order. All that have a log index above `start` are here.
@@ -310,13 +313,22 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
         _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
+        var work: Int = 0
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
-            events.collect(&recent[position], from: machine) { users[$0] != nil }
+            var usersCount: Int = 0
+            events.collect(&recent[position], from: machine) { user in
+                guard users[user] != nil else { return false }
+                usersCount += 1
+                return true
+            }
+            if usersCount > 0 {
+                work += usersCount * Machine.workPerUser(of: recent[position].effect)
+            }
             let isFull =
                 events.count >= settings.batchEffectsMaximum
-                || events.bytes >= Self.batchBytesMaximum
+                || events.bytes >= Self.batchBytesMaximum || work >= Self.batchWorkMaximum
             if isFull, position + 1 == recent.count || recent[position + 1].index > index {
                 return events.end(through: index)
             }

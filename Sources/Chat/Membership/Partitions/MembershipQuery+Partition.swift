@@ -22,7 +22,7 @@ extension MembershipQuery {
             .one(
                 EmailAddress(name).map { UniqueKey($0).partition }
                     ?? MembershipCommand.partition(ofName: name))
-        case .user(let user), .chats(let user), .chatList(let user, _, _), .devices(let user),
+        case .user(let user), .chats(let user), .chatList(let user, _, _, _), .devices(let user),
             .friends(let user), .blocked(let user), .data(let user, _), .updates(let user, _),
             .settings(let user, _), .privacy(.choices(let user)), .partition(.chats(let user)),
             .partition(.subject(let user, _)), .logIns(let user), .ownAccount(let user):

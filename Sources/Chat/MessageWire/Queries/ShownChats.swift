@@ -21,6 +21,9 @@ public struct ShownChats: Hashable, Sendable, ByteCodable {
         self.blocked = blocked
     }
 
+    /// Stands for this value in `MessageQuery.keptList`.
+    public var digest: UInt64 { XXH64.hash(encoded()) }
+
     public subscript(chat: ChatID) -> HiddenMessages {
         HiddenMessages(through: cleared.through(in: chat), from: blocked)
     }

@@ -71,8 +71,9 @@ extension ChatState {
         }
         // The target is a reply in a thread, so the thread's unread counts may have changed.
         if let reply = target, let first = reply.thread {
-            let told = members(in: first, before: reply.seq)
-            announceReplies(in: first, to: told, under: rules, into: &effects)
+            announceReplies(
+                in: first, after: .amendment(of: reply.seq),
+                to: { members(in: first, before: reply.seq) }, under: rules, into: &effects)
         }
         return MessageOutcome(.posted(newestEntry(isDuplicate: false)))
     }

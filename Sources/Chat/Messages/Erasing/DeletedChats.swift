@@ -82,6 +82,8 @@ extension MessageMachine {
     mutating func recordDeletion(of chat: ChatID, avatar: String?) {
         chats.erasures.recordDeletion(of: chat, at: applied.time)
         if let state = chats.asOpened(chat) { unfreed.add(state) }
+        // With hooks, `apply` does this once it has recorded the deletion's entry for them.
+        if hooks.isEmpty { unfreed.release(chat, from: hooks) }
         var claims = uses.removeAll(in: chat)
         if let picture = avatar.flatMap(AttachmentID.init(text:)) {
             claims.append(AttachmentClaim(picture, for: .groupPicture(chat)))

@@ -73,12 +73,55 @@ struct UnfreedChats: Sendable {
     private static let emptyPartitions = [SortedMap<ChatID, Remains>](
         repeating: SortedMap(), count: Int(Limits.partitionsCount))
 
-    var partitions: [SortedMap<ChatID, Remains>] = UnfreedChats.emptyPartitions
+    /// The chats in which a hook is behind. They are kept apart, so that no flush looks at them.
+    private(set) var held: [SortedMap<ChatID, Remains>] = UnfreedChats.emptyPartitions
+    /// The others. A deleted chat gets no entry, so no hook falls behind in it again.
+    private var ready: [SortedMap<ChatID, Remains>] = UnfreedChats.emptyPartitions
+    private(set) var readyCount: Int = 0
 
-    func contains(_ chat: ChatID) -> Bool { partitions[ChatTable.partition(of: chat)][chat] != nil }
+    func contains(_ chat: ChatID) -> Bool {
+        let partition: Int = ChatTable.partition(of: chat)
+        return held[partition][chat] != nil || ready[partition][chat] != nil
+    }
 
+    /// The chat is held until a `release`.
     mutating func add(_ state: ChatState) {
-        partitions[ChatTable.partition(of: state.chat)][state.chat] = Remains(
+        held[ChatTable.partition(of: state.chat)][state.chat] = Remains(
             head: state.head, formerMembers: state.formerMembers)
+    }
+
+    /// Makes the chat ready if it is held and no hook is behind in it.
+    mutating func release(_ chat: ChatID, from hooks: HookPositions) {
+        let partition: Int = ChatTable.partition(of: chat)
+        guard let remains: Remains = held[partition][chat], !hooks.isAnyBehind(in: chat) else {
+            return
+        }
+        held[partition].removeValue(forKey: chat)
+        ready[partition][chat] = remains
+        readyCount += 1
+    }
+
+    /// Like `release` for all chats.
+    mutating func releaseAll(from hooks: HookPositions) {
+        for partition in held.indices where !held[partition].isEmpty {
+            var rest = SortedMap<ChatID, Remains>()
+            for (chat, remains) in held[partition] {
+                if hooks.isAnyBehind(in: chat) {
+                    rest.append(remains, forKey: chat)
+                } else {
+                    ready[partition][chat] = remains
+                    readyCount += 1
+                }
+            }
+            held[partition] = rest
+        }
+    }
+
+    mutating func takeReady(in partition: Int) -> SortedMap<ChatID, Remains> {
+        let taken: SortedMap<ChatID, Remains> = ready[partition]
+        guard !taken.isEmpty else { return taken }
+        ready[partition] = SortedMap()
+        readyCount -= taken.count
+        return taken
     }
 }

@@ -27,11 +27,11 @@ extension MessageMachine {
     public func moveOfRemovedHook(besides readers: [Bytes], round: Int) -> MessageCommand? {
         let removed: [Bytes] = hooks.names.filter { !readers.contains($0) }
         guard rules.has(.freedChats), !removed.isEmpty else { return nil }
-        let count: Int = unfreed.partitions.count
+        let count: Int = unfreed.held.count
         var scannedCount: Int = 0
         for step in 0..<count where scannedCount < Self.scannedChatsMaximum {
             let first: Int = Int(round.magnitude % UInt(count))
-            let waiting = unfreed.partitions[(first + step) % count]
+            let waiting = unfreed.held[(first + step) % count]
             for reader in removed where !waiting.isEmpty {
                 scannedCount += waiting.count
                 var spans: [ChatSpan] = []
@@ -51,20 +51,14 @@ extension MessageMachine {
         var (freed, entriesCount): (ChatSet, Int) = (ChatSet(), 0)
         guard rules.has(.freedChats), chats.erasures.beginsFullPurge else { return (freed, 0, 0) }
         var untold: [FreedChat] = []
-        for partition in unfreed.partitions.indices where !unfreed.partitions[partition].isEmpty {
+        for partition in 0..<unfreed.held.count where unfreed.readyCount > 0 {
             guard untold.count < Self.freedChatsMaximum else { break }
-            var held = SortedMap<ChatID, UnfreedChats.Remains>()
-            var ids: [ChatID] = []
-            for (chat, remains) in unfreed.partitions[partition] {
-                guard !hooks.isAnyBehind(in: chat) else {
-                    held.append(remains, forKey: chat)
-                    continue
-                }
-                ids.append(chat)
+            let ready: SortedMap<ChatID, UnfreedChats.Remains> = unfreed.takeReady(in: partition)
+            for (chat, remains) in ready {
                 untold.append(FreedChat(chat, formerMembers: remains.formerMembers))
                 entriesCount &+= Int(remains.head.rawValue)
             }
-            unfreed.partitions[partition] = held
+            let ids: [ChatID] = ready.keys
             freed.add(ids, to: partition)
             chats.erasures.freed.all.add(ids, to: partition)
         }
@@ -75,18 +69,9 @@ extension MessageMachine {
     /// Makes a full purge pending if it would free a chat. A deletion does that too, but its purge
     /// may have passed over the chat, because a hook was behind, the format was older, or there
     /// were too many chats.
-    ///
-    /// - Parameter spans: if set, only their chats are looked at.
-    mutating func planFreeing(among spans: [ChatSpan]? = nil) {
-        guard rules.has(.freedChats), !chats.erasures.awaitsFullPurge else { return }
-        let isDue: Bool
-        if let spans {
-            isDue = spans.contains { unfreed.contains($0.chat) && !hooks.isAnyBehind(in: $0.chat) }
-        } else {
-            isDue = unfreed.partitions.contains { waiting in
-                waiting.keys.contains { !hooks.isAnyBehind(in: $0) }
-            }
-        }
-        if isDue { chats.erasures.recordText(at: applied.time) }
+    mutating func planFreeing() {
+        guard rules.has(.freedChats), !chats.erasures.awaitsFullPurge, unfreed.readyCount > 0
+        else { return }
+        chats.erasures.recordText(at: applied.time)
     }
 }

@@ -54,11 +54,12 @@ struct HookPositions: Sendable {
     }
 
     /// Moves a reader to the ends of some spans of entries. `head` is the newest entry of the
-    /// span's chat. A new reader begins at the end of all chats.
+    /// span's chat. A new reader begins at the end of all chats. Returns whether it has replaced
+    /// another reader.
     mutating func move(
         _ name: Bytes, past spans: [(span: ChatSpan, head: SequenceNumber)],
         postponed: [Postponement]
-    ) {
+    ) -> Bool {
         var reader =
             readers.firstIndex { $0.name == name }.map { readers.remove(at: $0) }
             ?? Reader(name: name.detached())
@@ -78,8 +79,10 @@ struct HookPositions: Sendable {
             else { continue }
             reader.postponed[new.chat] = new
         }
-        if readers.count == Self.readersMaximum { readers.removeFirst() }
+        let isFull: Bool = readers.count == Self.readersMaximum
+        if isFull { readers.removeFirst() }
         readers.append(reader)
+        return isFull
     }
 
     func postponement(of name: Bytes, in chat: ChatID) -> Postponement? {

@@ -5,7 +5,7 @@ internal import Settings
 /// A cache of the chat lists that this replica has served lately. Each list has a small "line" for
 /// each chat, with its place in the order and its unread count. For the newest chats it also has
 /// the complete "row" that a client gets. The lists are derived from the state, so no snapshot has
-/// them and no answer depends on them.
+/// them. No answer depends on them, except that `keptList` is refused without them.
 ///
 /// Each cached list watches its chats. The first change of a chat marks it as changed in all those
 /// lists, and ends their watches. So a message costs one lookup, and the next page recalculates
@@ -56,7 +56,7 @@ struct KeptLists: Sendable {
 
         fileprivate var bytesEstimate: Int {
             var bytes: Int = 640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
-            if let shown: ShownChats = list.shownTotals?.shown {
+            if let shown: ShownChats = list.shown?.chats {
                 bytes += 8 * shown.counted.except.count + 24 * shown.counted.archived.count
                 bytes += 16 * shown.cleared.count
             }
@@ -177,9 +177,18 @@ struct KeptLists: Sendable {
         evict(sparing: user)
     }
 
+    /// The settings with which the user's list was last served, if they have this digest.
+    func shown(to user: UserID, digest: UInt64) -> ShownChats? {
+        guard let last = lists[user]?.list.shown, last.digest == digest else { return nil }
+        return last.chats
+    }
+
     /// - Precondition: the user's list is up to date.
-    mutating func keep(_ totals: UnreadTotals, as shown: ShownChats) {
-        update(shown.counted.user) { $0.list.shownTotals = (shown, totals) }
+    mutating func keep(_ totals: UnreadTotals?, as shown: ShownChats) {
+        update(shown.counted.user) { kept in
+            if kept.list.shown?.chats != shown { kept.list.shown = (shown, shown.digest) }
+            kept.list.shownTotals = totals
+        }
         evict(sparing: shown.counted.user)
     }
 

@@ -146,20 +146,20 @@ extension MessageMachine {
         else {
             return PendingTotals(known: list.totals)
         }
-        if let shownTotals = list.shownTotals, shownTotals.shown == shown {
-            return PendingTotals(known: shownTotals.totals)
+        if let known: UnreadTotals = list.shownTotals, list.shown?.chats == shown {
+            return PendingTotals(known: known)
         }
         return sum(of: list, as: shown)
     }
 
-    /// Stores the totals with the user's cached list, unless they need a history file.
+    /// Stores `shown` with the user's cached list, and its totals unless they need a history file.
     mutating func keepTotals(of shown: ShownChats) {
         let basis = KeptLists.Basis(blocked: shown.blocked, chats.expiry)
         guard let list = chats.lists[shown.counted.user, basis]?.list,
-            list.shownTotals?.shown != shown
+            list.shownTotals == nil || list.shown?.chats != shown
         else { return }
         let pending: PendingTotals = totals(of: list, as: shown)
-        if pending.cleared.isEmpty { chats.lists.keep(pending.known, as: shown) }
+        chats.lists.keep(pending.cleared.isEmpty ? pending.known : nil, as: shown)
     }
 
     private func sum(of list: UserList, as shown: ShownChats) -> PendingTotals {

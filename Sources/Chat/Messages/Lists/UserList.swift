@@ -31,9 +31,11 @@ struct UserList: Sendable {
     /// The unread totals of all chats, including those that the user has muted, or has cleared from
     /// their own view.
     private(set) var totals = UnreadTotals()
-    /// The totals under the settings with which the list was last served. Calculating them looks at
-    /// every line, so they are kept until a line changes.
-    var shownTotals: (shown: ShownChats, totals: UnreadTotals)?
+    /// The settings with which the list was last served.
+    var shown: (chats: ShownChats, digest: UInt64)?
+    /// The totals under these settings. Calculating them looks at every line, so they are kept
+    /// until a line changes.
+    var shownTotals: UnreadTotals?
     /// The earliest `recount` of all lines.
     private(set) var recount: WallTime?
     private var lastChange = LogIndex.zero

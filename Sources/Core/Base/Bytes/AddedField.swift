@@ -34,6 +34,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case freedDepartures = 31
     /// In a chat's row: that its list of former members is complete.
     case completeFormerMembers = 40
+    /// In the answer about a user's chat list: that it leaves out the settings.
+    case sameSettings = 41
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

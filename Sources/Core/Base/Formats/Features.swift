@@ -211,6 +211,8 @@ extension Feature {
     /// The rows of a chat list have only the beginning of a long text. Before, they had all of it,
     /// because the gateway showed its hash.
     @inlinable public static var cutRowTexts: Self { Self(since: .eighth) }
+    /// The queries for a chat list only name a user's unchanged settings. Before, each had all.
+    @inlinable public static var knownSettings: Self { Self(since: .eighth) }
     /// A large chat records that its list of former members is complete. Before, an export read the
     /// chat unless its few entries proved that.
     @inlinable public static var completeFormerMembers: Self { Self(since: .eighth) }

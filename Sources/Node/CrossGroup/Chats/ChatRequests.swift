@@ -36,6 +36,12 @@ public struct ChatRequests: Sendable {
         /// Whether the groups check the cursor's positions. In older formats they cannot, and any
         /// change of the timeline means a loss.
         var isChecked: Bool = false
+        /// Whether the format lets the node keep the settings for the user's next list.
+        var keepsSettings: Bool = false
+        /// Until the membership group has answered, those that the node has kept.
+        var settings: ListSettings?
+        /// The groups that are asked with only the digest of their share of the settings.
+        var digestGroups: [ReplicaGroupID] = []
         /// The unread totals of the groups that have answered.
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
@@ -82,6 +88,7 @@ public struct ChatRequests: Sendable {
     /// position, and the list would report no changes.
     private let accountsGroup: ReplicaGroupID?
     private var marks: MarkCollector
+    private var keptSettings = KeptSettings()
     /// A hash table, because when all clients sync at once, each removal from a sorted map would
     /// move thousands of lists.
     private var pending = HashTable<RequestID, PendingList>()
@@ -172,12 +179,15 @@ public struct ChatRequests: Sendable {
         var list: PendingList = PendingList(
             wanted: wanted, time: time, accountsGroup: accountsGroup)
         list.isChecked = format.has(.electionTimelines)
+        list.keepsSettings = format.has(.knownSettings)
+        if list.keepsSettings { list.settings = keptSettings[wanted.user] }
         let seen: TimelinePosition? = accountsGroup.flatMap { list.seen(in: $0) }
         pending[request] = list
         // A list without a cursor needs no past updates of the account.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
-        directives.append(
-            .lookUp(.chatList(user: wanted.user, since: since, seen: seen), for: request))
+        let query: MembershipQuery = .chatList(
+            user: wanted.user, since: since, seen: seen, known: list.settings?.position)
+        directives.append(.lookUp(query, for: request))
     }
 
     /// Whether the list's `lookUp` may wait, so that it shares a frame to the other node with
@@ -207,8 +217,13 @@ public struct ChatRequests: Sendable {
         // Chats are spread evenly, so a group seldom has much more than its share of a page. The
         // margin of five rows saves most second queries.
         let share: Int = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
-        pending.update(request) {
-            ($0.account, $0.partitions, $0.share) = (list, partitions, share)
+        let toKeep: ListSettings?? = pending.update(request) { waiting -> ListSettings? in
+            (waiting.account, waiting.partitions, waiting.share) = (list, partitions, share)
+            waiting.takeSettings(from: list, for: groups, of: partitions)
+            return waiting.keepsSettings ? waiting.settings : nil
+        }
+        if let settings: ListSettings = toKeep ?? nil {
+            keptSettings.keep(settings, of: wanted.user)
         }
         let end = now + groupTimeout
         deadlines.append(ListDeadline(request: request, at: max(end, deadlines.last?.at ?? end)))
@@ -233,6 +248,12 @@ public struct ChatRequests: Sendable {
             let queries = pending.update(request, { $0.replace(group, in: partitions) }) ?? nil
         {
             return ask(queries, for: request)
+        }
+        // The group has not kept its share of the settings, for example after a change of leader.
+        if case .page(.refused(.notFound)) = answer,
+            pending.update(request, { $0.withdrawDigest(from: group) }) == true
+        {
+            return ask(pending[request]?.firstQueries(to: [group]) ?? [], for: request)
         }
         // Only a `rejoinQuery` is answered with `heads`.
         if case .page(.heads(_, let heads)) = answer {
@@ -289,20 +310,37 @@ extension ListRequest {
 }
 
 extension ChatRequests.PendingList {
+    /// Replaces the kept settings unless the account confirms them.
+    fileprivate mutating func takeSettings(
+        from account: UserChatList, for groups: [ReplicaGroupID], of map: PartitionMap
+    ) {
+        let kept: ListSettings? = account.hasSameSettings ? settings : nil
+        var present: ListSettings = kept ?? ListSettings(of: wanted.user, in: account)
+        let isNew: Bool = present.divide(among: groups, of: map, at: time)
+        if !isNew { digestGroups = groups.filter { present.shares[$0]?.digest != nil } }
+        settings = present
+    }
+
+    /// Returns false if the group was not asked with a digest.
+    fileprivate mutating func withdrawDigest(from group: ReplicaGroupID) -> Bool {
+        guard let place: Int = digestGroups.firstIndex(of: group) else { return false }
+        digestGroups.remove(at: place)
+        unanswered[group] = nil
+        return true
+    }
+
     fileprivate func firstQueries(to groups: [ReplicaGroupID]) -> [(MessageQuery, ReplicaGroupID)] {
-        guard let account, let partitions else { return [] }
-        // Each group gets only the settings of its own chats.
-        let plain = ShownChats(
-            CountedChats(user: wanted.user, except: []), blocked: account.blocked)
-        var shares = SortedMap<ReplicaGroupID, ShownChats>()
-        for (chat, settings) in zip(account.settings, account.values) {
-            shares[partitions.group(of: chat), default: plain].add(settings, of: chat, at: time)
-        }
-        return groups.map { group in
-            let first: MessageQuery =
-                rejoinQuery(to: group)
-                ?? query(to: group, shares[group] ?? plain, before: wanted.before, limit: share)
-            return (first, group)
+        guard let settings else { return [] }
+        return groups.map { group -> (MessageQuery, ReplicaGroupID) in
+            if let rejoin: MessageQuery = rejoinQuery(to: group) { return (rejoin, group) }
+            guard digestGroups.contains(group), let digest = settings.shares[group]?.digest else {
+                let shown: ShownChats = settings.shown(in: group)
+                return (query(to: group, shown, before: wanted.before, limit: share), group)
+            }
+            let kept: MessageQuery = .keptList(
+                user: wanted.user, digest: digest, since: since(group), before: wanted.before,
+                limit: UInt16(clamping: share), seen: seen(in: group))
+            return (kept, group)
         }
     }
 
@@ -384,7 +422,12 @@ extension ChatRequests.PendingList {
         }
         partitions = partitions?.succeeded(by: successors)
         let own = account.partitions.filter { ended.partitions.contains($0) }
-        return firstQueries(to: newer.groups(of: own))
+        let groups: [ReplicaGroupID] = newer.groups(of: own)
+        if let map: PartitionMap = partitions {
+            let now: WallTime = time
+            settings?.divide(among: groups, of: map, at: now)
+        }
+        return firstQueries(to: groups)
     }
 
     /// The message groups to drop from the cursor: those that the map no longer has, and those in
@@ -443,12 +486,12 @@ extension ChatRequests.PendingList {
 
     /// A query for more rows, if the page is not full only because one group was asked for too few.
     fileprivate var furtherQuery: (MessageQuery, ReplicaGroupID)? {
-        guard failed.isEmpty, let end, let account,
+        guard failed.isEmpty, let end, let settings,
             let group = ends.first(where: { $0.value == (end, true) })?.key
         else { return nil }
         let missing = wanted.limit - heads.indices.count { end <= heads[$0].place }
         guard missing > 0 else { return nil }
-        let shown = ShownChats(account, of: wanted.user)
+        let shown: ShownChats = settings.shown(in: group)
         return (query(to: group, shown, before: end, limit: missing), group)
     }
 
@@ -477,25 +520,8 @@ extension ChatRequests.PendingList {
             page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)
-            page.settings.reserveCapacity(account.settings.count)
-            for (chat, settings) in zip(account.settings, account.values) {
-                page.settings.append(settings, forKey: chat)
-            }
+            page.settings = settings?.all ?? SortedMap()
         }
         return page
-    }
-}
-
-extension ShownChats {
-    /// - Precondition: chats are added in ascending order.
-    fileprivate mutating func add(_ settings: ChatSettings, of chat: ChatID, at now: WallTime) {
-        if let point = settings.returnsAfter(at: now) {
-            counted.archived.append(ArchivedChat(chat: chat, point: point))
-        } else if !settings.isCounted(at: now) {
-            counted.except.append(chat)
-        }
-        if settings.hiddenThrough > .zero {
-            cleared.append(ClearedChat(chat: chat, through: settings.hiddenThrough))
-        }
     }
 }

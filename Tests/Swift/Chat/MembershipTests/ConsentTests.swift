@@ -42,6 +42,22 @@ struct ConsentTests {
         #expect(try registry.presence(of: 1, isShownTo: 2))
     }
 
+    @Test("an answer outdates the settings that a node has kept")
+    func answerOutdatesSettings() throws {
+        var registry = try Registry.upgraded(users: 2)
+        try registry.askDirect(2, 1)
+        func list(in registry: Registry, known: TimelinePosition?) throws -> UserChatList? {
+            let answer = try registry.ask(.chatList(user: anna, since: .zero, known: known))
+            guard case .chatList(let found) = answer else { return nil }
+            return found
+        }
+        let before = try #require(try list(in: registry, known: nil))
+        _ = try registry.apply(answered(1))
+        let known = TimelinePosition(before.updates.through, of: before.timeline)
+        let after = try #require(try list(in: registry, known: known))
+        #expect(before.settings == [first] && after.settings.isEmpty && !after.hasSameSettings)
+    }
+
     @Test("a late answer does not accept a later addition")
     func lateAnswer() throws {
         var registry = try Registry.upgraded(users: 2)

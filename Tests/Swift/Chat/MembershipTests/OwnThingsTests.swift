@@ -77,6 +77,29 @@ struct OwnThingsTests {
         #expect(registry.updates.map(\.1) == [.left(ChatID(1))])
     }
 
+    @Test("a chat list leaves out the settings that the caller has, until they change")
+    func knownSettings() throws {
+        var registry = try Registry(users: 2)
+        _ = try registry.group(by: 1, [2])
+        try registry.deliverAll()
+        func list(_ registry: Registry, known: TimelinePosition?) throws -> UserChatList? {
+            let query = MembershipQuery.chatList(user: UserID(2), since: .zero, known: known)
+            guard case .chatList(let list) = try registry.ask(query) else { return nil }
+            return list
+        }
+        var change = ChatSettingsChange()
+        change.isPinned = true
+        _ = try registry.change(2, .setChat(ChatID(1), change))
+        let first = try #require(try list(registry, known: nil))
+        let known = TimelinePosition(first.updates.through, of: first.timeline)
+        let same = try #require(try list(registry, known: known))
+        #expect(same.hasSameSettings && same.settings.isEmpty)
+        change.isArchived = true
+        _ = try registry.change(2, .setChat(ChatID(1), change))
+        let changed = try #require(try list(registry, known: known))
+        #expect(!changed.hasSameSettings && changed.settings == [ChatID(1)])
+    }
+
     @Test("a value is replaced only where the version is the stored one")
     func versions() throws {
         var registry = try Registry(users: 1)

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import MessageWire
 import Messages
+import TestSupport
 import Testing
 
 /// Users 1 to 3 have a group chat with a secret in each kind of entry.
@@ -206,6 +207,32 @@ struct DeletedChatTests {
         _ = try group.apply(.expiry(.confirmFreed(told)))
         let rest: [ChatID] = group.machine.untoldFreedChats.map(\.chat)
         #expect((told + rest).sorted() == chats)
+    }
+
+    @Test("waits for the next purge if a flush has freed 65,536 others", .needsOptimizer)
+    mutating func freedInSteps() throws {
+        beginEighthFormat()
+        let chats: [ChatID] = (100..<70_100).map { ChatID(UInt64($0)) }
+        for chat in chats { _ = try group.change(9, .repair(.deleted), in: chat) }
+        try group.purge()
+        let machine = group.machine
+        let freedCount: Int = chats.count(where: { machine.hasFreed($0) })
+        #expect(freedCount >= 65_536 && freedCount < 66_000)
+        #expect(machine.unpurgedSince != nil)
+        try group.purge()
+        #expect(group.machine.chatsCount == 1)
+    }
+
+    @Test("is freed once the hook that held it is replaced by newer ones")
+    mutating func heldByReplacedHook() throws {
+        beginEighthFormat()
+        _ = try group.apply(.moveHook(reader: Bytes("old"), past: []))
+        try delete()
+        for number in 1...32 {
+            _ = try group.apply(.moveHook(reader: Bytes("\(number)"), past: []))
+        }
+        try group.purge()
+        #expect(group.machine.hasFreed(Self.chat))
     }
 
     @Test("is gone from the flush on that frees it, also while that flush is not written")

@@ -109,6 +109,27 @@ struct KeptListTests {
             limit: 50)
     }
 
+    @Test func `answer for the digest of their last settings, also after a change`() throws {
+        var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1])
+        let shown = ShownChats(CountedChats(user: UserID(1), except: [TestGroup.chat]))
+        func answer(_ query: MessageQuery) throws -> MessageAnswer {
+            var loads = 0
+            let response = group.machine.serve(query.encoded())
+            return try MessageAnswer(decoding: group.resolve(response, counting: &loads).0)
+        }
+        let whole = MessageQuery.shownList(shown, since: .zero, before: nil, limit: 50)
+        let kept = MessageQuery.keptList(
+            user: UserID(1), digest: shown.digest, since: .zero, before: nil, limit: 50, seen: nil)
+        #expect(try answer(kept) == .refused(.notFound))
+        _ = try answer(whole)
+        try group.write(by: 2)
+        let (byDigest, byWhole) = (try answer(kept), try answer(whole))
+        #expect(byDigest == byWhole)
+        _ = try answer(firstPage(of: 1))
+        #expect(try answer(kept) == .refused(.notFound))
+    }
+
     @Test func `begin with a user's fourth chat in the group`() throws {
         var group = TestGroup(upgrading: TestGroup())
         for chat in 1...4 as ClosedRange<UInt64> {

@@ -86,7 +86,7 @@ struct DownloadTests {
     }
 
     private func response(to request: ClusterRequest) throws -> ClusterResponse {
-        if case .lookUp(.chatList(let user, _, _)) = request {
+        if case .lookUp(.chatList(let user, _, _, _)) = request {
             let partitions = (chatsOfUsers[user] ?? []).map(PartitionID.of(chat:)).sorted()
             let list = UserChatList(
                 position: 1, count: UInt64(partitions.count), partitions: partitions,

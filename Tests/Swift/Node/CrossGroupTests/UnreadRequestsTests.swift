@@ -64,6 +64,53 @@ struct UnreadRequestsTests {
         #expect(sent.sorted() == chats)
     }
 
+    /// Asks for a list of a user who has muted 400 chats until time 100. Returns the queries.
+    private mutating func askMuted(_ number: UInt64, at milliseconds: Int64) -> [MessageQuery] {
+        requests.askList(
+            ListRequest(user: user, since: [], before: nil, limit: 3), for: RequestID(number),
+            at: WallTime(milliseconds: milliseconds), in: .eighth)
+        var account = UserChatList(
+            position: 1, count: 400, partitions: PartitionID.everyPartition,
+            updates: UserUpdateList(through: LogIndex(77), []))
+        for case .lookUp(.chatList(_, _, _, let known), _) in requests.takeDirectives() {
+            account.hasSameSettings = known != nil
+        }
+        if !account.hasSameSettings {
+            var muted = ChatSettings()
+            muted.mutedUntil = WallTime(milliseconds: 100)
+            account.settings = (1...400).map { ChatID(UInt64($0)) }
+            account.values = [ChatSettings](repeating: muted, count: 400)
+        }
+        requests.found(.found(.chatList(account)), partitions, for: RequestID(number), at: start)
+        return takeQueries()
+    }
+
+    private mutating func takeQueries() -> [MessageQuery] {
+        var queries: [MessageQuery] = []
+        for case .query(let query, group, _) in requests.takeDirectives() { queries.append(query) }
+        return queries
+    }
+
+    @Test mutating func `a group gets known settings as a digest, unless it asks or a muting ends`()
+    {
+        let first = askMuted(1, at: 10)
+        guard case .shownList(let shown, _, _, let limit, _)? = first.first else {
+            Issue.record("no list in \(first)")
+            return
+        }
+        #expect(shown.counted.except.count > 100)
+        let second = askMuted(2, at: 20)
+        let kept = MessageQuery.keptList(
+            user: user, digest: shown.digest, since: .zero, before: nil, limit: limit, seen: nil)
+        #expect(second == [kept])
+        requests.received(.page(.refused(.notFound)), from: group, partitions, for: RequestID(2))
+        let repeated = takeQueries()
+        #expect(repeated == first)
+        let third = askMuted(3, at: 100)
+        let plain = ShownChats(CountedChats(user: user, except: []))
+        #expect(third == [.shownList(plain, since: .zero, before: nil, limit: limit)])
+    }
+
     @Test mutating func `marks are merged by read scope, and none reads more than it did`() throws {
         func mark(_ seq: UInt64, in readScopes: ThreadFilter) -> Mark {
             Mark(chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq), in: readScopes)

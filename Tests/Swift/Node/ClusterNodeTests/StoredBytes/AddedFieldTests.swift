@@ -81,6 +81,13 @@ struct AddedFieldTests {
         return Stored(extras)
     }
 
+    private static var sameSettings: UserChatList {
+        var list = UserChatList(
+            position: 1, count: 2, partitions: [], updates: UserUpdateList(through: LogIndex(3)))
+        list.hasSameSettings = true
+        return list
+    }
+
     private static var freedDeparture: Stored<UserExtras> {
         var extras = UserExtras()
         extras.recordDepartures(fromFreed: [(LogIndex(300), ChatID(2)), (LogIndex(200), ChatID(5))])
@@ -118,6 +125,7 @@ struct AddedFieldTests {
         case .freedDepartures: (freedDeparture, .eighth)
         case .completeFormerMembers:
             (ChatSnapshot(createdIn: .eighth, membersCount: 1_024), .eighth)
+        case .sameSettings: (sameSettings, .eighth)
         }
     }
 

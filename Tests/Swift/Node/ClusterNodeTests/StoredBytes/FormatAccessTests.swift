@@ -61,7 +61,7 @@ struct FormatAccessTests {
         try recording.add(cases: "command", [MembershipCommand.access(commands[2])])
         recording.tags = 121...255
         let queries: [MembershipQuery] = [.logIns(of: Self.anna), .ownAccount(Self.anna)]
-        try recording.add(cases: "query", except: [233, 235, 250], queries)
+        try recording.add(cases: "query", except: [232, 233, 235, 250], queries)
         try recording.compare(with: "access-commands.txt", of: .fourth)
     }
 

@@ -186,6 +186,7 @@ enum LargestSamples {
         .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
         .chatList(user: user, since: LogIndex(.max), seen: lastSeen),
+        .chatList(user: user, since: LogIndex(.max), seen: lastSeen, known: lastSeen),
         .awaitRevocations(RevocationScope(user)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
@@ -436,6 +437,9 @@ enum LargestSamples {
     static let messageQueries: [MessageQuery] = [
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max),
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max, seen: lastSeen),
+        .keptList(
+            user: user, digest: .max, since: LogIndex(.max), before: place, limit: .max,
+            seen: lastSeen),
         .search(clearedSearch),
         .shownRow(chat: chat, user: user, cleared: seq),
         .shownRow(chat: chat, user: user, cleared: seq, blocked: blocked),
