@@ -45,6 +45,8 @@ struct ConsentTests {
     @Test("an answer outdates the settings that a node has kept")
     func answerOutdatesSettings() throws {
         var registry = try Registry.upgraded(users: 2)
+        registry.rules.version = MachineRules.newestVersion(in: .eighth)
+        registry.machine.follow(registry.rules)
         try registry.askDirect(2, 1)
         func list(in registry: Registry, known: TimelinePosition?) throws -> UserChatList? {
             let answer = try registry.ask(.chatList(user: anna, since: .zero, known: known))
