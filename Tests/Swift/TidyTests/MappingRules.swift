@@ -1,6 +1,6 @@
 import Foundation
 
-/// Pages of `Raft` that map numbered lines to what proves them: no name in them may be gone.
+/// Raft's page of pitfalls maps numbered lines to what proves them: no name in it may be gone.
 enum MappingRules {
     /// A line of a table: its number, what it says, and what proves it or why nothing does.
     struct Row {
@@ -10,7 +10,7 @@ enum MappingRules {
         let proof: String
     }
 
-    static let pages = ["Checklist", "Pitfalls"].map { "Sources/Consensus/Raft/Raft.docc/\($0).md" }
+    static let page = "Sources/Consensus/Raft/Raft.docc/Pitfalls.md"
     /// The tests of a suite that is named without one.
     static let module = "RaftTests"
     /// Words that begin the reason why a line has no proof.

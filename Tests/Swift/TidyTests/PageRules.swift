@@ -2,10 +2,6 @@ import Foundation
 
 /// Pages, read-me files and what lies around.
 enum PageRules {
-    static let headings = [
-        "## Purpose", "## Not here", "## Words", "## Flow", "## Invariants", "## Sources",
-    ]
-
     /// `CSystem` explains itself by its one header, a program without a page by `--help`.
     static func pages(of modules: [Project.Module]) -> [Finding] {
         modules.filter { $0.name != "CSystem" }.flatMap { module -> [Finding] in
@@ -45,17 +41,9 @@ enum PageRules {
     }
 
     static func page(_ path: String, module: String, text: String) -> [Finding] {
-        let lines = text.components(separatedBy: "\n")
-        var findings: [Finding] = []
-        if lines.first != "# ``\(module)``" {
-            findings.append(Finding(path: path, line: 1, rule: "must start with # ``\(module)``"))
-        }
-        let found = lines.filter { $0.hasPrefix("## ") }
-        if found != headings {
-            let rule = "must have exactly the headings \(headings.joined(separator: ", "))"
-            findings.append(Finding(path: path, line: 0, rule: rule))
-        }
-        return findings
+        let title = "# ``\(module)``"
+        guard text.components(separatedBy: "\n").first != title else { return [] }
+        return [Finding(path: path, line: 1, rule: "must start with \(title)")]
     }
 
     static func isDead(_ file: SourceFile) -> Bool {

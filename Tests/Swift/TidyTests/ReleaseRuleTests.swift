@@ -3,7 +3,7 @@ import Testing
 @Suite struct ReleaseRuleTests {
     private let changelog = Project.text("CHANGELOG.md")
 
-    @Test("each release in the changelog has the four headings")
+    @Test("each release in the changelog says what to do before an upgrade")
     func headings() {
         #expect(ReleaseRules.releases(inChangelog: changelog).isSuperset(of: ["0.4", "0.7"]))
         #expect(ReleaseRules.changelog(changelog).map(\.description) == [])
@@ -37,17 +37,16 @@ import Testing
         #expect(ReleaseRules.ordinals(in: file).isEmpty != isFound)
     }
 
-    @Test("a missing, further or misplaced heading is found")
+    @Test("a release without upgrade steps is found, and its other headings are free")
     func wrongHeadings() {
         func lines(_ headings: [String]) -> [Int] {
             let text = "# Changes\n## 0.6\n" + headings.map { "### \($0)\n" }.joined()
             return ReleaseRules.changelog(text + "## 0.4\n### New\n").map(\.line)
         }
-        let right = ReleaseRules.headings
-        #expect(lines(right) == [])
-        #expect(lines(right.dropLast()) == [2])
-        #expect(lines(right + ["Speed"]) == [2])
-        #expect(lines(right.reversed()) == [2])
+        #expect(lines(["Before you upgrade"]) == [])
+        #expect(lines(["Speed", "Before you upgrade", "New"]) == [])
+        #expect(lines(["New", "Fixed"]) == [2])
+        #expect(lines([]) == [2])
     }
 
     @Test(

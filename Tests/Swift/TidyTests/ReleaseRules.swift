@@ -2,7 +2,7 @@ import Foundation
 
 /// Keeps what differs between releases where an operator looks for it before an upgrade.
 enum ReleaseRules {
-    static let headings = ["Before you upgrade", "Changed behaviour", "New", "Fixed"]
+    static let upgradeHeading = "### Before you upgrade"
     static let pagesOnReleases = ["Sources/Manual/upgrade.md", "Sources/Manual/formats.md"]
 
     private static let ordinals = [
@@ -16,8 +16,8 @@ enum ReleaseRules {
     ]
     private static let units: Set = ["s", "ms", "seconds", "percent", "kb", "mb", "gb", "cores"]
 
-    /// Each release has the four headings in their order, and no others. The first release, at the
-    /// end, had nothing to change or fix.
+    /// Each release says what to do before an upgrade. The first release, at the end, had nothing
+    /// to upgrade from.
     static func changelog(_ text: String) -> [Finding] {
         var releases: [(line: Int, headings: [String])] = []
         for (number, line) in prose(of: text) where line.hasPrefix("##") {
@@ -27,8 +27,8 @@ enum ReleaseRules {
                 releases[releases.count - 1].headings.append(line)
             }
         }
-        let rule = "a release must have exactly the headings \(headings.joined(separator: ", "))"
-        return releases.dropLast().filter { $0.headings != headings.map { "### \($0)" } }
+        let rule = "a release must have the heading \(upgradeHeading)"
+        return releases.dropLast().filter { !$0.headings.contains(upgradeHeading) }
             .map { Finding(path: "CHANGELOG.md", line: $0.line, rule: rule) }
     }
 

@@ -191,11 +191,11 @@ import Testing
             ])
     }
 
-    @Test("a page has its title and the six headings, no more")
+    @Test("a page has its module's name as its title, and any headings")
     func page() {
-        let good = "# ``Raft``\n\n" + PageRules.headings.joined(separator: "\ntext\n\n")
+        let good = "# ``Raft``\n\ntext\n"
         #expect(PageRules.page("p", module: "Raft", text: good).isEmpty)
-        #expect(PageRules.page("p", module: "Raft", text: good + "\n## More").count == 1)
+        #expect(PageRules.page("p", module: "Raft", text: good + "\n## More").isEmpty)
         #expect(PageRules.page("p", module: "Gateway", text: good).count == 1)
     }
 

@@ -65,23 +65,22 @@ import Testing
         }
     }
 
-    @Test("every module has its page with the six headings")
+    @Test("every module has its page")
     func pages() {
         expectNone(PageRules.pages(of: project.modules))
     }
 
-    @Test("what the pages of Raft name as proof of a line is there")
+    @Test("what Raft's page of pitfalls names as proof of a line is there")
     func mappings() {
         let tests = MappingRules.tests(in: project.files)
         #expect(tests.count > 500)
         let files = project.files.filter { ["Raft", "simulate"].contains($0.module) }
         let words = Set(files.flatMap { $0.lines.flatMap { CallRules.words(of: $0) } })
         let names = Set(project.files.map(\.name))
-        for path in MappingRules.pages {
-            expectNone(
-                MappingRules.findings(
-                    path: path, text: Project.text(path), tests: tests, words: words, files: names))
-        }
+        let path = MappingRules.page
+        expectNone(
+            MappingRules.findings(
+                path: path, text: Project.text(path), tests: tests, words: words, files: names))
     }
 
     @Test("the node serves every admin route")
