@@ -3,7 +3,26 @@ import Settings
 
 // Time-outs that grow with the measured delays of disks and links. With fixed time-outs, a group on
 // slow disks would abort each election before it ends. Each *allowance* of `RaftDelays` is the
-// extra time for one kind of step. Timing never affects Raft's safety: see `SlowVoters.md`.
+// extra time for one kind of step.
+//
+// Raft's log is safe under any timing, and so are reads, since a quorum confirms each of them. So
+// the delays may be wrong, stale, or different on each node.
+//
+// - Campaigning later and yielding only leave out a campaign, as a slow process might.
+// - A waiting candidate may repeat its vote requests, because the network may duplicate them
+//   anyway. Its vote and its log are durable, and do not change while it is a candidate.
+// - Older pre-votes may count, because a pre-vote binds nobody. The vote itself is still refused
+//   during a vote lease.
+// - A leader may step down at any time, or later than usual, because being in office proves
+//   nothing. A commit needs a durable quorum, and a read needs a round that began after it.
+// - A leader with a slow disk may go on, because it counts itself only for durable entries.
+// - A transfer may last longer. The target needs a quorum of votes like any candidate, and these
+//   voters confirm no later round of the old term.
+// - Slower followers may count in a change of voters. That test protects only availability. The
+//   joint configuration protects the log.
+//
+// `DelayTests` checks these rules. A quarter of the simulator's Raft runs give each replica other,
+// wrong delays.
 extension RaftInstance {
     /// Replaces the measured delays. They also apply to an election that is running.
     public mutating func setDelays(_ delays: RaftDelays) { self.delays = delays }

@@ -6,7 +6,7 @@ import Base
 private let y1 = ReplicaID(1_001)
 private let y2 = ReplicaID(1_002)
 
-/// Lines of the checklist's section on the disk that no other suite is about.
+/// Known mistakes of logs on disk that no other suite is about.
 @Suite("A disk that lies about single writes and reads")
 struct LyingDiskTests {
     /// Where batches stand in the one segment there is, the first behind the header.

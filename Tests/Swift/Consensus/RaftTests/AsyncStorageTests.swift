@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Consensus pitfalls 1 to 9 and checklist 6.5: messages wait until the state behind them is
+/// Consensus pitfalls 1 to 9: messages wait until the state behind them is
 /// durable.
 @Suite struct AsyncStorageTests {
     private func slow(term: UInt64 = 1, log: [LogEntry] = []) -> Bench {

@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Configuration changes (consensus checklist 6.7).
+/// Configuration changes.
 @Suite struct ConfigurationChangeTests {
     /// A cluster whose first node leads and has committed in its term.
     private func led(_ count: Int, spares: Int = 0) -> RaftCluster {

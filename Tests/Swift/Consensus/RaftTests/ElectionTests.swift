@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Consensus checklist 6.2.
+/// Elections.
 @Suite struct ElectionTests {
     @Test("a voter starts as a follower without a leader and sends nothing before its timeout")
     func startsAsFollower() {

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Windows, sizes and refusals (consensus checklist 6.4).
+/// Windows, sizes and refusals.
 @Suite struct FlowControlTests {
     /// A leader whose follower 2 replicates, while 3 has never responded.
     private func leader(_ change: (inout RaftSettings) -> Void) -> Bench {

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Consensus checklist 6.4, the follower's side.
+/// Replication and commit, the follower's side.
 @Suite struct FollowerLogTests {
     struct Case: CustomTestStringConvertible, Sendable {
         let testDescription: String

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Consensus checklist 6.4, the leader's side.
+/// Replication and commit, the leader's side.
 @Suite struct LeaderTests {
     @Test("a new leader appends an entry of its term and sends it at once, before its own sync")
     func noop() {

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Consensus checklist 6.3.
+/// Pre-vote and check-quorum.
 @Suite struct PreVoteTests {
     @Test("a pre-vote changes no term and writes nothing, on either side")
     func changesNothing() {

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// ReadIndex (thesis §6.4, consensus checklist 6.9).
+/// ReadIndex (thesis §6.4).
 @Suite struct ReadTests {
     /// A leader whose first entry is committed.
     private func leader(voters: Int = 3) -> Bench {

@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Log compaction and snapshots (Raft §7, consensus checklist 6.6 as far as it is the core's).
+/// Log compaction and snapshots (Raft §7).
 @Suite struct SnapshotTests {
     private func position(_ index: UInt64, _ term: UInt64) -> SnapshotPosition {
         SnapshotPosition(index: i(index), term: t(term))

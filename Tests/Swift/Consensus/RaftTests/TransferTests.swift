@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Leadership transfer (consensus checklist 6.8).
+/// Leadership transfer.
 @Suite struct TransferTests {
     private func led(_ count: Int, spares: Int = 0) -> RaftCluster {
         var cluster = RaftCluster(count, spares: spares)

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.7: what changes do.
+/// Known mistakes in configuration changes: what changes do.
 @Suite struct ConfigurationChecklistTests {
     @Test("voters and learners are added, promoted, demoted, removed and replaced")
     func everyKindOfChange() {

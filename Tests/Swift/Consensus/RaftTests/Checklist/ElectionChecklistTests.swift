@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.2 that no other suite asserts by itself.
+/// Known mistakes in elections that no other suite tests by itself.
 @Suite struct ElectionChecklistTests {
     @Test("the first two timeouts of five followers rarely collide")
     func timeoutsSeldomCollide() {

@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.3 that no other suite asserts by itself.
+/// Known mistakes in pre-vote and check-quorum that no other suite tests by itself.
 @Suite struct PreVoteChecklistTests {
     @Test("a pre-vote with a stale log fails, with a current one succeeds, and no term changes")
     func logDecides() {

@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Consensus checklist 6.2 on priorities.
+/// Priorities in elections.
 @Suite struct PriorityChecklistTests {
     private func group(_ priorities: [UInt8], seed: UInt64) -> RaftCluster {
         var cluster = RaftCluster(3, seed: seed)

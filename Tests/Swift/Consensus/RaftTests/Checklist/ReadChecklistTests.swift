@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.9 that no other suite asserts by itself.
+/// Known mistakes in reads that no other suite tests by itself.
 @Suite struct ReadChecklistTests {
     @Test("two reads with the same id are both answered")
     func duplicateName() {

@@ -3,7 +3,7 @@ import Settings
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.4 and 6.5 that no other suite asserts by itself.
+/// Known mistakes in replication and storage that no other suite tests by itself.
 @Suite struct ReplicationChecklistTests {
     @Test("appends in the wrong order are rejected, and accepted in the right order")
     func reordered() {

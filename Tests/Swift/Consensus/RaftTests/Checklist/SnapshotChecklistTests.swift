@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.6 that no other suite asserts by itself.
+/// Known mistakes in snapshots that no other suite tests by itself.
 @Suite struct SnapshotChecklistTests {
     private func position(_ index: UInt64, _ term: UInt64) -> SnapshotPosition {
         SnapshotPosition(index: i(index), term: t(term))

@@ -2,7 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Lines of consensus checklist 6.8.
+/// Known mistakes in leadership transfer.
 @Suite struct TransferChecklistTests {
     private func leader() -> Bench {
         Bench.settledLeader(configuration([1, 2, 3], learners: [4]))

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Base
 
-/// Consensus checklist 6.10: a group recovers by itself. Void lines are left out.
+/// A group recovers by itself.
 @Suite struct WholeClusterChecklistTests {
     @Test("a group that lost its quorum commits nothing and continues when it is back")
     func quorumLoss() {
