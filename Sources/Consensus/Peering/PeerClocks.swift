@@ -33,6 +33,10 @@ import Settings
 /// So a node without fresh readings goes by its own clock, and orders no purge of expired messages.
 /// A leader that wakes from a pause is the exception: its followers may still accept its entries,
 /// so it computes their time from its old readings.
+///
+/// Suppose that n3 is down, and n1 and n2 restart on 10 June. Their last entry is of 9 June. Both
+/// follow n1, whether the clock of n2 shows 3 January or 3 December. Nothing about the choice
+/// between two clocks is stored or sent.
 public struct PeerClocks: Sendable {
     /// What the clocks say about the log time of one group.
     public struct GroupTimes: Sendable {

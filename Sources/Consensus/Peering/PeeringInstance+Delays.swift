@@ -6,6 +6,10 @@ import Settings
 /// Each link (connection) is *checked* once a second. On the `consensus` channel, the connection
 /// for Raft's messages, each check sends a `DelayReport` in a `pong` frame. The report echoes the
 /// peer's last time stamp, and has the sender's own measurements.
+///
+/// A report lists only round trips of 20 ms or more. In a cluster that is overloaded or spans
+/// regions, that can be all of them. The list is not shortened even then, because relays and the
+/// problem `link_slow` need every entry.
 extension PeeringInstance {
     /// A peer that has been silent for more checks than this has no valid measurement.
     private static var measuredChecksMaximum: Int { 2 }

@@ -19,6 +19,9 @@ import Base
 /// The ping and the pong are large, so a link that loses large packets never opens. A node with a
 /// wrong MTU therefore has no links, and stops serving like any node that is cut off. If only one
 /// link has that fault, it is relayed through a third node.
+///
+/// The hello cannot have the cluster id, because nodes of the previous release refuse a longer
+/// hello. A hello is always written in format 1, so that every program can read it.
 extension PeeringInstance {
     /// The most bytes that an unauthenticated connection may send: far more than a hello and a
     /// proof take.

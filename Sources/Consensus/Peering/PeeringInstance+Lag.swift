@@ -6,6 +6,10 @@ import Base
 /// Nothing else would end such a lag. Neither node is fenced as long as it reaches the leader of
 /// the coordination group, and so other work would keep waiting for what the link carries, such as
 /// revocations of tokens. Since both reach that leader, a quicker path exists through it.
+///
+/// The dialer knows the relay's second hop from the helper's `DelayReport`. So a node that is slow
+/// for all its peers keeps its links, unless its round trips jump to more than about 5 s: the
+/// helper's report then comes too late. Such a node is fenced anyway.
 extension PeeringInstance {
     /// A link is relayed if its round trip is longer than this, and `speedUpMinimum` times that of
     /// the relay.

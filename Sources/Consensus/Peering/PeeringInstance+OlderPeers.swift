@@ -8,6 +8,9 @@ import Base
 /// closes the connection without an answer. This node learns the peer's formats only from the
 /// peer's hello, or from its answer to a hello that offers one of them. So each side must get one
 /// hello or answer that it cannot accept.
+///
+/// A node whose cluster has passed `ClusterFormat.oldestServed` offers no old format. It learns an
+/// older peer's formats from that peer's hellos and calls.
 extension PeeringInstance {
     /// After the peer has closed a handshake, the next hello offers the old formats too. An older
     /// peer then answers in its newest format. The link's decoder refuses that answer, so no link
