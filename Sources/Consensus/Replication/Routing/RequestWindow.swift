@@ -10,7 +10,19 @@ import Settings
 ///
 /// If the leader is the bottleneck, the windows of all nodes together therefore hold about 200 ms
 /// of its work, however many nodes there are. If the leader is not the bottleneck, a window doubles
-/// in each round trip. `Routing.md` gives the reasons for the numbers.
+/// in each round trip.
+///
+/// The fixed shares leave before any answer has measured the leader. The renewals of the nodes'
+/// sessions with the coordination service wait behind them on the same links. So a leader must
+/// store all fixed shares well within the 3 s that a renewal may take. The simulator tests that at
+/// 500 requests a second. Beyond 128 nodes the minimum share of 4 requests decides: 512 nodes can
+/// have 2,048 requests under way, so a leader must then store about 700 a second.
+///
+/// The delays of disks and links enlarge a window. They count for at most 0.3 of `requestTimeout`,
+/// because an overloaded node also measures longer times.
+///
+/// `QueueModelTests` runs the routers against a leader with a fixed rate and clients that retry,
+/// with and without windows.
 struct RequestWindow: Sendable {
     private struct Load: Sendable {
         var count = 0
