@@ -16,6 +16,14 @@ public struct ColdCounts: Hashable, Sendable {
 ///
 ///     queued ──▶ requested ──▶ checked ──▶ handed to the downloads, or written to the disk
 ///                    └─ failed or late: the replicas are asked, since one may have the file
+///
+/// The client's node reads the bucket, and not the group's leader, because a query that waits for
+/// the bucket could stop messages. After one refusal, a node's router sends nothing more to a group
+/// until all its open requests have answers.
+///
+/// A download asks the group before each part, so a deleted attachment is never served from the
+/// cache. Its bytes can stay in the cache until other parts replace them. There is no cache on
+/// disk, which would need its own erasure.
 extension HistoryStore {
     struct ColdReading: Sendable {
         /// What the job waits for: the bucket, another replica, the disk, or the end of a pause

@@ -5,6 +5,10 @@ import Settings
 /// Builds search indexes. Once users search a group, each of its history files (runs) gets an
 /// index, the newest first. All replicas do that, so that a new leader has the indexes too. An
 /// index is derived data: no node fetches one, and nothing waits for it.
+///
+/// Many apps never search, so a group gets no index before its first search. Neither the log nor a
+/// snapshot records searches. If followers built no indexes, each change of leader would make
+/// searches scan the whole history again.
 extension HistoryStore {
     /// What a replica keeps about the searches of its group.
     struct Searches: Sendable {

@@ -8,6 +8,8 @@ import Settings
 /// released it, and sends any file that the leader lacks.
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
+///
+/// No purge reaches the files that the node keeps meanwhile.
 extension HistoryStore {
     /// How far the node has got with offering one orphan's files.
     struct Offering: Sendable {

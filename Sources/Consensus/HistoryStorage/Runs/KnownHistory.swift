@@ -15,6 +15,9 @@ public import Base
 ///
 /// The state has no stamps of flushes from before format 7. A file of such flushes is accepted
 /// unless another file of the group ends at the same flush number with a different stamp.
+///
+/// A node refuses to start, and changes nothing, if a file has another lineage than its group, or
+/// if two files disagree about a flush whose stamp the state lacks.
 public struct KnownHistory: Sendable {
     public enum Verdict: Hashable, Sendable {
         case belongs
