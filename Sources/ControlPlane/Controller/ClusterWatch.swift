@@ -11,6 +11,9 @@ import Settings
 /// The watch has its own clock, which is paused while this node's replica of the tree may be
 /// outdated. No node can register while the group has no leader, so that time must not count
 /// against an absent node.
+///
+/// A controller whose process has just started has measured nothing, so it waits the whole grace
+/// period for each absent node.
 struct ClusterWatch: Sendable {
     private(set) var tables: DecodedTables?
     /// Since when each node has been registered in the tree as running, or has been absent.

@@ -29,6 +29,14 @@ public struct GroupAssignment: Hashable, Sendable {
     /// The nodes that earlier assignments named and this one does not, ascending. They may still
     /// vote, whatever `/rookery/groups/<id>/voters` reports, because a leader can die between a
     /// change and its report. Only the group's leader empties the list.
+    ///
+    /// If a dropped target has become a learner, the leader removes that learner before it takes
+    /// the node out of this list. Otherwise the next leader would take it for a learner that an
+    /// operator has added, and keep it. So the node stays here until the group can commit. A
+    /// learner that an operator adds on that node just then may be removed too, and must be added
+    /// again. A voter that an operator has demoted is in this list too, and must stay a learner. So
+    /// while `orderedEpoch` is set, a leader removes only the targets that it has seen itself or
+    /// that are in `avoided`.
     public var formerVoters: [NodeID] = []
 
     /// All nodes that may be voters at present. No other node can be a voter.
