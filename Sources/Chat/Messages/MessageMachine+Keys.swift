@@ -59,6 +59,9 @@ extension ChatState {
     /// delete messages and reactions in every chat. It can add entries only to group chats, since
     /// direct chats show no senders' names. End-to-end encrypted chats are excluded, because the
     /// key cannot encrypt for them.
+    ///
+    /// A chat that its membership group has lost has no members, and such a key still reads and
+    /// posts in it: it cannot be told from a group chat that all members have left.
     func admitsKey(with post: Post) -> Bool {
         guard post.isByKey else { return false }
         // A chat has `recent` once it follows the rules of format 4.
@@ -74,6 +77,9 @@ extension ChatState {
     /// Records that a server key adds an entry although its bot is not a member. The bot is treated
     /// like a former member, so that retries of the post are recognised and an export of the bot's
     /// data finds this chat.
+    ///
+    /// A replica that loads a snapshot takes that for a departure, so the bot's socket may get a
+    /// needless `removed`.
     mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
         if !post.isRemoval { recordFormerAuthor(post.sender) }

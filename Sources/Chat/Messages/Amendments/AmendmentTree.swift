@@ -24,6 +24,9 @@ struct NodePlace: Hashable, Comparable, Error {
 /// - Level 4 is the root, with a child for each 262,144 entries.
 /// - A node of level 3, 2 or 1 has up to 64 children.
 /// - Level 0 is the summary of one message.
+///
+/// Old versions stay on the disk: about 1 KiB for each chat and flush with amendments, and the
+/// summaries. They have no texts.
 struct AmendmentTree: Hashable, Sendable {
     static let rootLevel = 4
     /// Each level below the root uses this many bits of a message's `seq` as the key of a child.

@@ -10,6 +10,11 @@ internal import MessageWire
 ///   has confirmed it. Once its place has no hold, a claim for a new place can displace it. The
 ///   leader checks claims from time to time, and removes this one if its place does not use the
 ///   attachment.
+///
+/// The attachment is in one group, but another group decides whether the message that uses it is
+/// accepted. A claim made before that decision would remain after a refusal, and one made after it
+/// could find the attachment removed. So a call first takes a hold. The lapsed claim of a refused
+/// call is not removed at once, because that call may be the retry of one that was accepted.
 struct AttachmentRecord: Sendable {
     struct Hold: Sendable {
         /// Identifies the call that has taken the hold.

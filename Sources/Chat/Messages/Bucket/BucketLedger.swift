@@ -13,6 +13,16 @@ public import Base
 /// is local or copied. Only flushed parts are copied or become pending deletion. An unflushed part
 /// can come back under the same name if its upload is retried, and a late deletion would then
 /// remove an object that is in use.
+///
+/// A part becomes cold only after a leader has read its object back under the ledger's present
+/// epoch. Stray objects, which belong to no attachment, are marked by a command before a leader
+/// deletes them. So the replicated state decides whether they are stray.
+///
+/// A recovery can undo the deletion of an attachment. Its parts may then be copied or cold without
+/// an object, which `bucket check` reports once they are cold.
+///
+/// Uploads stop before the disks are full. The log's reserve could take the commands of a full
+/// group, but evicting local copies also needs space for a flush and a snapshot.
 public struct BucketLedger: Sendable {
     public let address: String
     /// Differs each time that a bucket is turned on, so that commands from an earlier use are

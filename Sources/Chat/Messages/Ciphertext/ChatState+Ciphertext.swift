@@ -7,6 +7,24 @@ internal import Settings
 // read MLS messages, but it puts the MLS commits in one order. Its epoch is its number of commits.
 // A commit names that number in `epoch`, and another message may name it in `inEpoch`. Only a
 // commit can carry welcomes and a GroupInfo, with which devices join.
+//
+// A chat is sealed from its creation on, so no plain text can get in first.
+//
+// A commit may name a proposal by its hash, so a device that lacks the proposal fails at that
+// commit and at all later ones. Commits and proposals therefore have no `Lifetime`. That one fact
+// keeps them out of expiry, retention, counts, previews and notifications, and lets no amendment or
+// thread refer to them.
+//
+// An entry does not store `inEpoch`, since its position among the commits gives the epoch. A large
+// commit may use the space that a command has for welcomes, so that the largest command does not
+// grow.
+//
+// The ratchet tree is an attachment of its commit. Keeping only the newest tree would not be
+// enough, because a welcome needs the tree of its own epoch, however late its device wakes. So a
+// commit's attachments have an endless lifetime, and end when `Commits` drops the commit's last
+// position. A welcome is kept until its device is removed, so the tree of each adding commit stays
+// that long unless its sender deletes it. The gateway lets a commit name only its sender's uploads,
+// or a member could keep the files of others past a retention.
 extension ChatState {
     var takesOnlyCiphertext: Bool { groupRules?.read { $0.settings.isSealed } ?? false }
 

@@ -8,6 +8,9 @@ internal import Settings
 ///
 /// Any member can send junk in a welcome or a GroupInfo, and the chat cannot tell. So one sender
 /// may fill only half of each list of them, and cannot push out the newest ones of other members.
+///
+/// A list for each sender would also stop several members together, but would let that state grow
+/// with the square of the members.
 struct Commits: Sendable {
     /// Where one welcome or GroupInfo is: in the entry of the commit at `seq`.
     private struct Place: Sendable {

@@ -5,6 +5,9 @@ internal import Settings
 
 // Until a purge frees it, a deleted chat keeps its row, and its entries keep their `seq`. Hooks may
 // still have to process the entries, and former members may report its messages as abuse.
+//
+// The `leave` that ends all memberships is pushed to nobody. The members get the event `deleted`,
+// because an entry that names 10,000 users would go to each of them.
 
 extension ChatState {
     /// Ends all memberships, and drops the title, the settings and the pins. Call it before adding

@@ -4,6 +4,12 @@ public import MessageWire
 
 // Frees deleted chats. The flush that begins a full purge drops the row of each deleted chat in
 // which no hook is behind, and that purge drops the chat's chunks from the history files.
+//
+// An app with a chat for each order deletes millions of chats a year, so little more than a deleted
+// chat's id may stay. The leader sends `freeChats` to all membership groups, until they confirm it.
+// What stays is the id (8 bytes), the record in `Erasures` (about 6), the members'
+// `FreedDepartures`, and two bits in the membership group, which has the id once more after a
+// split.
 extension MessageMachine {
     /// The most chats that one call of `moveOfRemovedHook` looks at, besides those of the partition
     /// that it has begun.

@@ -6,6 +6,10 @@ internal import Base
 /// A replica that was offline learns only the newest state, so a purge of only the newer files must
 /// not hide an earlier purge that reached further back. A purge is therefore dropped from the table
 /// only when a later one reaches at least as far. As a result, both keys and values ascend.
+///
+/// In the files that it rewrites, a partial purge does all that a full purge does. So a file's
+/// generation always says which texts were removed from it. The price is that any purge ends the
+/// time in which a report can recover a deleted text. Deletions stay pending until a full purge.
 struct PurgeExtents: Sendable {
     /// The lowest flush of each purge, by the purge's generation: the number of the flush that
     /// began it.

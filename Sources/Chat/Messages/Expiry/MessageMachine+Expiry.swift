@@ -8,6 +8,10 @@ public import MessageWire
 // a day, the clocks may be wrong, so these purges wait until an operator confirms the time. A claim
 // is the reference that keeps an attachment alive for a chat. The reply `marked` means plain
 // success.
+//
+// A hold, the reference of a running call, delays the release of a claim by 20 s at most, since its
+// gateway may have crashed. Only a chat's group knows whether an attachment has expired, so the
+// owner's download needs that group too.
 
 extension MessageMachine {
     /// The most attachments, or messages with attachments, in one command.

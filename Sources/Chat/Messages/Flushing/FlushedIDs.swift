@@ -7,6 +7,9 @@ internal import MessageWire
 /// does not show that it is new. Without this index, each such post would read those two days. With
 /// it, only the first does, and later ones read what was flushed since. The index is made from the
 /// files and is not replicated state, so a new leader makes its own.
+///
+/// It has the newest three million ids; older ones are still searched in the files. It is not
+/// stored, so no merge, purge, split or backup has to carry it.
 struct FlushedIDs: Sendable {
     /// The ids of consecutive entries.
     struct Segment: Sendable {

@@ -12,6 +12,9 @@ internal import MessageWire
 /// retry, the message that it refers to, or the number of messages up to a read position. A client
 /// id contains the time at which it was made, so most ids are too new to be flushed. A chat
 /// `isOpen` if a command has touched it since the last flush.
+///
+/// The search for a client id does not depend on the present time, so a retry gets its first answer
+/// even after log time was set back.
 extension MessageMachine {
     /// The chat whose commands must keep their order: while one of them waits for its lookup, the
     /// later ones wait too. Nil if the command may overtake others.

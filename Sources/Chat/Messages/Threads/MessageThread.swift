@@ -9,6 +9,9 @@ internal import Settings
 ///
 /// The thread has each reply's author and lifetime, in about 10 bytes. So it can count the replies
 /// that are neither expired nor erased without reading any of them.
+///
+/// A flush writes the whole list of each thread that has changed, which is why a thread has a
+/// limit.
 struct MessageThread: Hashable, Sendable {
     struct Reply: Sendable {
         let seq: SequenceNumber

@@ -4,6 +4,10 @@ internal import MessageWire
 /// When the last two authors wrote in the main conversation or in a thread. Chat lists and lists of
 /// threads are ordered by this time. If the reader has blocked the newest author, the time of the
 /// other author counts, so a blocked user cannot move a chat to the top.
+///
+/// Two blocked users who write in turn can still move it, though without a count, a preview or a
+/// notification. More authors would make every send store more, and enough blocked users could
+/// still do the same.
 struct Activity: Sendable {
     /// When an author last wrote.
     private struct Message: Sendable {

@@ -16,6 +16,13 @@ internal import MessageWire
 // whether the member follows it. Its `choice` is nil unless the member has followed or unfollowed
 // explicitly, or a reply has mentioned the member by name. A `member` of type `Int` is an index
 // into `members`.
+//
+// A reply visits all members, since a chat has no index from threads to followers. `apply` counts
+// for each follower after a reply. If the leader counted when it streams the event, a later state
+// could reach a device before an earlier one.
+//
+// Following a message without replies shows only in the list of threads. In a page of messages it
+// would need the field `replies`, for which clients would show an empty thread.
 extension ChatState {
     /// The most thread positions of all members together. The limit bounds the size of a chat's
     /// state.

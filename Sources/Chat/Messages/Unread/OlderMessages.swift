@@ -10,6 +10,10 @@ internal import MessageWire
 ///
 /// The count can be too high, because a sum cannot tell which of its messages have expired or were
 /// read. It is never too low.
+///
+/// Expired and erased messages do not enter a sum. So a chat with a timer stays exact for a member
+/// who is away, unless more than a batch arrives within one timer's length. If such a message
+/// returns because a clock or the retention was wrong, it is not unread again.
 struct OlderMessages: Sendable {
     struct Sum: Sendable {
         fileprivate(set) var count: UInt64

@@ -24,6 +24,9 @@ struct RecentMessage: Sendable {
 /// leaves the list and goes into the members' `OlderMessages`, which keep only sums. So the list
 /// has between one and two batches. Flushes also drop what everybody has read, which changes no
 /// count.
+///
+/// The list is cut in batches and not at flushes, or a count would depend on when the group has
+/// flushed.
 struct RecentMessages: Sendable {
     /// A position in the chat. `ord` is the number of messages up to it, while `seq` also counts
     /// other entries, such as joins.

@@ -13,6 +13,8 @@ import Settings
 /// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush. A
 /// probe reads an object to see whether the bucket still has it. To claim the bucket is to write an
 /// *owner object*, which says that this cluster owns the configured prefix of object keys.
+///
+/// A batch is taken from the ledger's lists, so its cost does not grow with the cold parts.
 struct BucketSchedule: Sendable {
     private typealias Chore = BucketBatch.Chore
 

@@ -8,6 +8,10 @@ import Messages
 /// An object's flaw is *definite* if the bucket's answer shows that the object is missing, has
 /// other bytes or will be deleted. It is *confirmed* if two reads in a row find a flaw, and
 /// *certain* if both flaws were definite.
+///
+/// Failed probes are not replicated. A lifecycle rule or an emptied prefix hits many objects, so
+/// each leader notices it by itself. The price is that a single lost object stops only the node
+/// that has read it.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
         /// Nothing has failed.

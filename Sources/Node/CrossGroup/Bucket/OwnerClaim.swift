@@ -10,6 +10,10 @@ public import Base
 /// Both creations use `If-None-Match`, so a server that accepts the second one ignores that header.
 /// On such a server, each cluster writes an object of its own, a marker, and then lists all
 /// markers. So at least one of two clusters sees the other. Markers are never deleted.
+///
+/// `owner` is written before the marker, because only that write shows whether the server has the
+/// header. On a server without it, the loser of a race can overwrite `owner`. The winner then stops
+/// and reports that, and no object is lost.
 public struct OwnerClaim: Sendable {
     public enum Step: Hashable, Sendable {
         case request(ObjectRequest)
