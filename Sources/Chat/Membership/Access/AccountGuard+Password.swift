@@ -4,6 +4,9 @@ internal import MembershipWire
 
 // Sets, resets and removes the password. `new` is the hash of the new password, and `kept` is the
 // log-in that stays valid; all others end.
+//
+// A stolen copy of the caller's tokens belongs to the same log-in, so it ends only when its refresh
+// token is found to be reused, or with a log-out or a reset.
 extension AccountGuard {
     mutating func setPassword(_ new: Bytes, keeping kept: LogInID?) -> MembershipRefusal? {
         guard (1...MembershipBounds.passwordHashBytesMaximum).contains(new.count) else {

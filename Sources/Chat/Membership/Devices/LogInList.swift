@@ -55,6 +55,9 @@ struct LogIn: Sendable {
 /// twice, and the bound must be above all that were given, even those that a recovery has lost. A
 /// plain counter would go back with such a loss. So generations also keep up with the clock, in
 /// seconds.
+///
+/// The age limit comes with each log-in and refresh, in `LogInTerms`, since it is a setting of the
+/// node. No access token outlasts it, so the end needs no revocation.
 struct LogInList: Sendable {
     /// The least recently used log-in is the first.
     var all: [LogIn] = []

@@ -14,6 +14,14 @@ internal import MembershipWire
 // owns it. If the owner is in another group, the partition keeps a `Pointer` with the owner's id.
 // The pointer's `ticket` is the log index of the registration. `enqueue` queues a cross-partition
 // command only if its receiver is in another membership group, and returns whether it has.
+//
+// No command marks the expiry of a log-in. So if a device has had no log-in or refresh for more
+// than 30 whole days, queries leave its token out, and its next log-in removes the token. Because
+// queries remove nothing, a clock that is ahead for a while does not destroy the tokens of unused
+// devices.
+//
+// A token's `PushOptions` are not part of its identity. `dropPush` still compares them, because an
+// app may have corrected its environment since the service refused the token.
 extension MembershipMachine {
     /// - Parameter logIn: the caller's log-in; nil for a server key that acts on behalf of the
     ///   user.

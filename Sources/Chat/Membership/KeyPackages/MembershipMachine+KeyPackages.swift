@@ -8,6 +8,13 @@ internal import Settings
 //
 // A user claims a package of a device to add that device to such a chat. An `index` is a position
 // in `users` or in `chats`.
+//
+// A claim is a command, so the log gives a one-time package once, and the rate limits hold over all
+// nodes. A lost answer only wastes a package.
+//
+// One call can cause 10,000 notices of devices. So they are counted for each user and hour, and
+// beyond the limit a device cannot fill an empty stock, which would cause more. A removal is never
+// refused.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
         // Snapshots of format 1 cannot hold key packages, so write the newer version from now on.

@@ -5,6 +5,10 @@ internal import MembershipWire
 // Which profiles a user may see. Anybody can send a request to any id, so a request shows its
 // sender to its addressee, and never its addressee to anybody. An `index` is a user's position in
 // `users`.
+//
+// A page names a user who has not acted in it only if that user's own account says that they have
+// accepted the chat. The chat's record could not say that, because only the account knows of a
+// request.
 extension MembershipMachine {
     func answer(_ query: ProfileQuery, for viewer: Viewer) -> MembershipAnswer {
         switch query {

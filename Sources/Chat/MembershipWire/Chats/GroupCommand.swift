@@ -30,6 +30,9 @@ public struct GroupCommand: Hashable, Sendable {
     public var isByKey = false
     /// When a chat is imported from another messenger: the original time of the change, for the
     /// entries that the command adds. Nil otherwise.
+    ///
+    /// The message group moves the time into the range from the chat's last entry to log time. It
+    /// cannot refuse the time, because the change is already decided.
     public var importTime: WallTime?
 
     public init(_ change: Change, in chat: ChatID, by actor: UserID) {
