@@ -17,6 +17,9 @@ public struct MailRefusal: Sendable {
     private var isComplete = false
     /// The replies with 250 since the last 220, which begins a session and answers STARTTLS.
     /// libcurl does not say which command was refused, but this count does.
+    ///
+    /// The refused command decides whether the recipient is at fault. The status does not say that:
+    /// `5.2.2` may be about the sender's mailbox or the recipient's.
     private var acceptedCount = 0
 
     public init() {}
