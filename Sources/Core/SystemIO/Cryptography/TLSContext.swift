@@ -3,7 +3,7 @@
 final class TLSContext {
     // Source: the macros of openssl/ssl.h.
     private static let setMode: Int32 = 33
-    private static let releaseIdleBuffers = 0x10
+    static let releaseIdleBuffers = 0x10
     private static let setSessionCache: Int32 = 44
     private static let setLowestVersion: Int32 = 123
     private static let version12 = 0x303

@@ -15,18 +15,22 @@ public final class TLSSession {
     // Source: the macros of openssl/ssl.h.
     private static let verifyPeer: Int32 = 1
     private static let setServerName: Int32 = 55
+    private static let clearMode: Int32 = 78
     private static let wantsRead: Int32 = 2
     private static let hasEnded: Int32 = 6
     /// Source: X509_V_ERR_CERT_NOT_YET_VALID and X509_V_ERR_CERT_HAS_EXPIRED in openssl/x509_vfy.h.
     private static let verdictsOnDates = [9, 10]
-    /// OpenSSL's buffers never shrink, so they get one record at a time.
+    /// The most plain text in one record (RFC 8446 §5.1).
     private static let recordBytes = 16 << 10
+    /// At least what a record adds to its plain text, with every cipher that is allowed here.
+    private static let recordOverheadBytes = 32
 
     private let library: OpenSSL
     private let session: OpaquePointer
     /// Kept alive here, because OpenSSL has a pointer to the keys.
     private var keys: SessionKeys?
-    private var unsent = ByteWriter()
+    /// The pieces of plain text that wait for encryption. None is empty.
+    private var unsent: [Bytes] = []
     /// What OpenSSL has written since the last `takeOutgoing`.
     private var encrypted = ByteWriter()
     /// Whether `takeOutgoing` has found the handshake complete.
@@ -95,7 +99,14 @@ public final class TLSSession {
     /// Whether plain text waits for the handshake or for `takeOutgoing`.
     public var hasUnsent: Bool { !unsent.isEmpty }
 
-    public func send(_ plain: Bytes) { unsent.writeRaw(plain) }
+    public func send(_ plain: Bytes) { if !plain.isEmpty { unsent.append(plain) } }
+
+    /// Lets OpenSSL keep this session's two record buffers, which take 33 kB. Otherwise it
+    /// allocates and frees them for each record, which suits only sessions that are mostly idle.
+    public func keepRecordBuffers() {
+        // The call returns the remaining modes, and cannot fail.
+        _ = library.control(session, Self.clearMode, TLSContext.releaseIdleBuffers, nil)
+    }
 
     /// Tells the other side that nothing follows what was sent. Further calls do nothing.
     public func end() { if ending == .none { ending = .wanted } }
@@ -104,20 +115,27 @@ public final class TLSSession {
     public func receive(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
         -> Bytes
     {
-        let buffers = try attachBuffers(of: buffer)
+        guard !isEnded, !bytes.isEmpty else { return Bytes() }
+        let buffers: TLSBuffers.Pair = try attachBuffers(of: buffer)
         defer { detach(buffers, of: buffer) }
 
-        var plain = ByteWriter()
-        for start in stride(from: 0, to: bytes.count, by: Self.recordBytes) where !isEnded {
-            try write(bytes, from: start, to: buffers.incoming, with: library.writeBuffer)
-            while true {
-                let count = library.read(
-                    session, buffer.space.baseAddress, Int32(buffer.space.count))
-                guard try succeeds(count) else { break }
-                plain.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
-            }
+        let taken: Int32 = bytes.withUnsafeBytes {
+            library.writeBuffer(buffers.incoming, $0.baseAddress, Int32($0.count))
         }
-        return plain.take()
+        guard Int(taken) == bytes.count else { throw library.takeFailure() }
+        return try readPlainText(through: buffer.space)
+    }
+
+    /// The same for the first `count` bytes of `buffer`, where a socket's read has put them.
+    func receive(first count: Int, of buffer: borrowing ReadBuffer) throws(TLSFailure) -> Bytes {
+        guard !isEnded, count > 0 else { return Bytes() }
+        let buffers: TLSBuffers.Pair = try attachBuffers(of: buffer)
+        defer { detach(buffers, of: buffer) }
+
+        let space: UnsafeMutableRawBufferPointer = buffer.space
+        let taken: Int32 = library.writeBuffer(buffers.incoming, space.baseAddress, Int32(count))
+        guard Int(taken) == count else { throw library.takeFailure() }
+        return try readPlainText(through: space)
     }
 
     /// The bytes for the socket.
@@ -145,14 +163,60 @@ public final class TLSSession {
 
         if !isEstablished { isEstablished = try succeeds(library.shakeHands(session)) }
         guard isEstablished else { return }
-        let plain = unsent.take()
-        for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
-            if start > 0 { collect(from: buffers, using: buffer) }
-            try write(plain, from: start, to: session, with: library.write)
-        }
+        if hasUnsent { try writeUnsent(to: buffers, using: buffer) }
         if ending == .wanted {
             ending = .sent
             guard library.end(session) >= 0 else { throw library.takeFailure() }
+        }
+    }
+
+    /// Decrypts all complete records. They are gathered in `space`, so that the result usually
+    /// takes one allocation.
+    private func readPlainText(through space: UnsafeMutableRawBufferPointer) throws(TLSFailure)
+        -> Bytes
+    {
+        var plain = ByteWriter()
+        var filled: Int = 0
+        while true {
+            let count: Int32 = library.read(
+                session, space.baseAddress?.advanced(by: filled), Int32(space.count - filled))
+            guard try succeeds(count) else { break }
+            filled += Int(count)
+            if filled == space.count {
+                plain.writeRaw(UnsafeRawBufferPointer(space))
+                filled = 0
+            }
+        }
+        if filled > 0 { plain.writeRaw(UnsafeRawBufferPointer(rebasing: space[..<filled])) }
+        return plain.take()
+    }
+
+    /// Encrypts the pieces into as few records as possible. Each record is gathered in `buffer`.
+    /// OpenSSL's output buffer never shrinks, so it is emptied between records.
+    private func writeUnsent(to buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer)
+        throws(TLSFailure)
+    {
+        defer { unsent.removeAll(keepingCapacity: true) }
+        let space: UnsafeMutableRawBufferPointer = buffer.space
+        let limit: Int = min(Self.recordBytes, space.count)
+        var left: Int = unsent.reduce(0) { $0 + $1.count }
+        encrypted.expect(left + (left / limit + 1) * Self.recordOverheadBytes)
+        var filled: Int = 0
+        for piece in unsent {
+            var start: Int = 0
+            while start < piece.count {
+                let count: Int = min(piece.count - start, limit - filled)
+                let target = UnsafeMutableRawBufferPointer(rebasing: space[filled...])
+                piece.slice(start..<start + count).withUnsafeBytes { target.copyMemory(from: $0) }
+                start += count
+                filled += count
+                left -= count
+                guard filled == limit || left == 0 else { continue }
+                let taken: Int32 = library.write(session, space.baseAddress, Int32(filled))
+                guard Int(taken) == filled else { throw library.takeFailure() }
+                if left > 0 { collect(from: buffers, using: buffer) }
+                filled = 0
+            }
         }
     }
 
@@ -179,17 +243,6 @@ public final class TLSSession {
         collect(from: buffers, using: buffer)
         let space = buffer.space
         while library.readBuffer(buffers.incoming, space.baseAddress, Int32(space.count)) > 0 {}
-    }
-
-    private func write(
-        _ bytes: Bytes, from start: Int, to target: OpenSSL.Object,
-        with call: (OpenSSL.Object, UnsafeRawPointer?, Int32) -> Int32
-    ) throws(TLSFailure) {
-        let count = Int32(min(Self.recordBytes, bytes.count - start))
-        let result = bytes.withUnsafeBytes {
-            call(target, $0.baseAddress?.advanced(by: start), count)
-        }
-        guard result == count else { throw library.takeFailure() }
     }
 
     /// Takes OpenSSL's output from `buffers`, and appends it to `encrypted`.

@@ -40,6 +40,19 @@ public final class Transport: @unchecked Sendable {
         }
     }
 
+    /// The same for the first `count` bytes of `buffer`, where a read of the socket has put them.
+    public func decrypt(first count: Int, of buffer: borrowing ReadBuffer) throws(TLSFailure)
+        -> Bytes
+    {
+        guard let tls else { return buffer.bytes(count) }
+        do throws(TLSFailure) {
+            return try tls.receive(first: count, of: buffer)
+        } catch {
+            sendAlert(tls.takeAlert())
+            throw error
+        }
+    }
+
     /// Encrypts what waits, and writes until the kernel accepts no more.
     ///
     /// - Parameter isLast: whether the caller ends the stream next, with `endWriting`. The kernel

@@ -55,7 +55,7 @@ extension NodeShell {
             connection.input.didRead(outcome, of: limit)
             switch outcome {
             case .read(let count):
-                if connection.phase != .lingering { try receive(buffer.bytes(count), connection) }
+                if connection.phase != .lingering { try receive(count: count, connection) }
                 return count
             case .wouldBlock: break
             case .ended: inputEnded(connection)
@@ -66,16 +66,21 @@ extension NodeShell {
         return 0
     }
 
-    private func receive(_ bytes: Bytes, _ connection: ShellConnection) throws(TLSFailure) {
+    /// Handles the first `count` bytes of `buffer`. A flush would overwrite them, so none may come
+    /// before they are taken.
+    private func receive(count: Int, _ connection: ShellConnection) throws(TLSFailure) {
         connection.wasRead = true
-        if connection.awaitsFirstByte, try !acceptFirstByte(bytes[0], of: connection) { return }
+        if connection.awaitsFirstByte {
+            let byte: UInt8 = buffer.withBytes(count) { $0[0] }
+            guard try acceptFirstByte(byte, of: connection) else { return }
+        }
         if connection.canHandOverHandshake {
             var task = connection.handOver()
-            (task.received, task.isFirst) = (bytes, !task.transport.hasWritten)
+            (task.received, task.isFirst) = (buffer.bytes(count), !task.transport.hasWritten)
             return threads.begin(handshake: task)
         }
         if connection.transport.tls != nil { markDirty(connection) }
-        deliver(try connection.transport.decrypt(bytes, using: buffer), from: connection)
+        deliver(try connection.transport.decrypt(first: count, of: buffer), from: connection)
     }
 
     func deliver(_ plain: Bytes, from connection: ShellConnection) {

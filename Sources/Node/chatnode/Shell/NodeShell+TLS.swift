@@ -34,6 +34,7 @@ extension NodeShell {
             connection.transport.tls = try TLSSession(
                 accepting: connection.port == .peer ? clusterKey : adminKey,
                 orAs: certificates?.identity, tickets: tickets)
+            if connection.port == .peer { connection.transport.tls?.keepRecordBuffers() }
         }
         let usesTLS = connection.transport.tls != nil
         var untrusted: UntrustedClient?
@@ -61,6 +62,7 @@ extension NodeShell {
     func beginTLS(dialling host: String, over connection: ShellConnection) throws(TLSFailure) {
         guard keepsOldRules else {
             connection.transport.tls = try TLSSession(offering: clusterKey)
+            connection.transport.tls?.keepRecordBuffers()
             return
         }
         if let trust = certificates?.trust {

@@ -101,6 +101,29 @@ struct TLSSessionTests {
         #expect(received == texts.map(\.array))
     }
 
+    @Test(arguments: [false, true])
+    func `pieces share records, and one call decrypts more than its buffer holds`(
+        keepsBuffers: Bool
+    ) throws {
+        let buffer = ReadBuffer()
+        let (client, server) = try connect()
+        if keepsBuffers { for end in [client, server] { end.keepRecordBuffers() } }
+        let cases: [(sizes: [Int], records: Int)] = [
+            ([1, 0, 200, 30], 1), ([16_000, 384], 1), ([16_000, 385], 2), ([5, 100_000, 7], 7),
+        ]
+        for (sizes, records) in cases {
+            let pieces: [[UInt8]] = sizes.map { size in (0..<size).map { UInt8($0 % 251) } }
+            for piece in pieces { client.send(Bytes(piece)) }
+            let plain = Bytes(Array(pieces.joined()))
+            let encrypted = try client.takeOutgoing(using: buffer)
+            // A record of TLS 1.3 adds a header of 5 bytes, its type, and a tag of 16 bytes.
+            #expect(encrypted.count == plain.count + 22 * records)
+            let received = try server.receive(encrypted, using: buffer)
+            #expect(received == plain)
+            #expect(!client.hasUnsent)
+        }
+    }
+
     @Test func `bytes behind an end or a failure do not reach the next session`() throws {
         let buffer = ReadBuffer()
         let (ended, failed, next) = (try connect(), try connect(), try connect())
