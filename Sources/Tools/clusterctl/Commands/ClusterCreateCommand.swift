@@ -13,7 +13,7 @@ struct ClusterCreateCommand: Command {
             .init("--directory", "DIR", help: "where to write the files (default: NAME)"),
             .init(
                 NodesPerMachine.flag, "N",
-                help: "one node for every four cores is best (default: 1)"),
+                help: "one node for every two cores is best (default: 1)"),
             .init("--shards", "N", help: "message groups (default: two for each node)"),
         ],
         details: """

@@ -12,8 +12,9 @@ struct CapacityPlan {
 
     /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
     private static let reserveFactor = 2.0
-    /// One thread runs all of a node's logic, so further cores need further nodes.
-    private static let coresPerNode = 4.0
+    /// One thread runs all of a node's logic, so further cores need further nodes. A node gets one
+    /// core for that thread, and one for all its other threads.
+    private static let coresPerNode = 2.0
     /// Each user is assumed to log in with a password this often.
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
@@ -257,8 +258,7 @@ struct CapacityPlan {
     private var busyNodes: Double {
         let first = plainCores * firstThreadShare
         let available = 1 - min(overheadShare, NodeOverhead.shareMaximum)
-        // With four cores, a node has only one thread for TLS handshakes, and one that encrypts and
-        // writes to clients.
+        // TLS handshakes, encryption, writes and log-ins share the node's second core.
         let others = plainCores + tlsCores + logInCores - first
         return max((first + countedCores + heartbeatCores) / available, others)
     }

@@ -156,7 +156,7 @@ struct PlanCommandTests {
 
     @Test("further nodes do not help if the overhead takes most of each one")
     func tooMuchOverhead() throws {
-        let busy = try plan("--users 10M --connects 10k --years 0", costs: [:])
+        let busy = try plan("--users 10M --connects 10k --years 0 --cores 4", costs: [:])
         #expect(busy["nodes"] == 10)
         #expect(
             busy["obstacles"]?.array?.map(\.string) == [
@@ -254,7 +254,7 @@ struct PlanCommandTests {
             ("--users 1M --online 0 --disk 1024", "disks", 11),
             // 100,000 messages a second at 2 times 30 us, on half of each thread, fill 12 nodes
             // exactly. The overhead adds a machine with two.
-            ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 14),
+            ("--users 1M --messages 8640 --peak 1 --years 0 --cores 4", "processors", 14),
             ("--users 1M --online 80 --years 0", "connections", 8),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
@@ -273,13 +273,15 @@ struct PlanCommandTests {
         arguments: [
             // 100,000 messages a second take 6 cores, half of that on first threads. The overhead
             // adds to the cores, and adds a machine where first threads decide.
-            ("--receipts 0 --tls 0", 7, 8, 4),
+            ("--receipts 0 --tls 0 --cores 4", 7, 8, 4),
             // Receipts add 10 cores for each reader.
-            ("--tls 0", 17, 18, 9), ("--tls 0 --deliveries 3 --receipts 35", 17, 18, 9),
+            ("--tls 0 --cores 4", 17, 18, 9),
+            ("--tls 0 --deliveries 3 --receipts 35 --cores 4", 17, 18, 9),
             // TLS adds 4 cores for deliveries and 10 for connects, on one thread of each node.
-            ("--receipts 0 --connects 864", 21, 34, 17),
+            ("--receipts 0 --connects 864 --cores 4", 21, 34, 17),
             ("--receipts 0 --connects 864 --cores 2", 21, 34, 34),
-            ("--tls 0 --cores 16", 17, 20, 5),
+            // A machine runs one node for every two cores, and has eight cores by default.
+            ("--tls 0", 17, 20, 5),
         ])
     func processors(line: String, cores: Int64, nodes: Int64, machines: Int64) throws {
         let plan = try plan(
@@ -378,7 +380,7 @@ struct PlanCommandTests {
         try expectPage("README.md", in: folder, toBe: withScale(page))
     }
 
-    private static let fiveYears = "--years 5 --disk 16384"
+    private static let fiveYears = "--years 5 --disk 16384 --cores 4"
 
     private func expectPage(_ name: String, in folder: Folder, toBe expected: String) throws {
         if getenv("REWRITE") != nil { try folder.replace(name, by: Bytes(expected)) }
