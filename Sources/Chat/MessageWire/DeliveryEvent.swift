@@ -14,8 +14,9 @@ public enum DeliveryEvent: Hashable, Sendable {
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
     /// Positions in one large chat moved forward. `readers` are the members who get receipts, and
-    /// `membersCount` is the size of the chat.
-    case receipts([Mark], readers: [UserID], membersCount: UInt16)
+    /// `membersCount` is the size of the chat. Only `writers` get summaries, or all readers if it
+    /// is nil.
+    case receipts([Mark], readers: [UserID], writers: [UserID]? = nil, membersCount: UInt16)
     /// The chat was deleted, and these users were its members.
     case deleted(chat: ChatID, members: [UserID])
 }
@@ -65,8 +66,10 @@ extension DeliveryEvent: ByteCodable {
         case .marked(let mark, let left, let others, let membersCount):
             writer.write(tag: Tag.marked, mark, left, others, membersCount)
         case .threadChanged(let update): writer.write(tag: Tag.threadChanged, update)
-        case .receipts(let marks, let readers, let membersCount):
-            writer.write(tag: Tag.receipts, marks, readers, membersCount)
+        case .receipts(let marks, let readers, let writers, let membersCount):
+            writer.write(tag: Tag.receipts, marks)
+            writer.write(added: .receiptWriters, writers, before: readers)
+            writer.write(membersCount)
         case .deleted(let chat, let members): writer.write(tag: Tag.deleted, chat, members)
         }
     }
@@ -87,7 +90,11 @@ extension DeliveryEvent: ByteCodable {
                 removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
         case Tag.threadChanged: self = .threadChanged(try reader.read())
-        case Tag.receipts: self = try reader.readCase(Self.receipts)
+        case Tag.receipts:
+            let marks: [Mark] = try reader.readList()
+            let (writers, readers): ([UserID]?, [UserID]) = try reader.read(added: .receiptWriters)
+            self = .receipts(
+                marks, readers: readers, writers: writers, membersCount: try reader.read())
         case Tag.deleted: self = try reader.readCase(Self.deleted)
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
@@ -100,7 +107,8 @@ extension DeliveryEvent: ByteCodable {
             entry.encodedBytesEstimate + readers.count * 8 + 32
         case .marked(_, _, let others, _): 64 + others.count * 8
         case .threadChanged(let update): 32 + update.members.count * 56
-        case .receipts(let marks, let readers, _): 16 + marks.count * 48 + readers.count * 8
+        case .receipts(let marks, let readers, let writers, _):
+            24 + marks.count * 48 + (readers.count + (writers?.count ?? 0)) * 8
         case .deleted(_, let members): 16 + members.count * 8
         }
     }

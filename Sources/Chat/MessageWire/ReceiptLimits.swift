@@ -2,10 +2,10 @@
 /// detailed.
 public enum ReceiptLimits {
     /// In a larger chat, clients can get summaries instead of each member's receipts. A summary
-    /// tells only the highest position that any member has reached. The leader also sends the
-    /// receipts of many members in one event, which lists its recipients only once.
+    /// tells only the highest position that any member has reached, and goes only to members who
+    /// have written in the chat. The leader also sends the receipts of many members in one event,
+    /// which lists its recipients only once.
     public static let smallChatMaximum = 32
-    /// Larger chats get only summaries, and these go only to the members who have written in the
-    /// chat.
+    /// Larger chats get only summaries.
     public static let audienceMaximum = 1_024
 }

@@ -12,12 +12,25 @@ extension ChatState {
         members.count <= ReceiptLimits.smallChatMaximum || !rules.has(.batchedReceipts)
     }
 
-    /// The members who may get receipts, among those on one node, for whom `isHere` holds. In a
-    /// very large chat, these are only the members who have written in it, and so have a
-    /// `newestID`.
-    func receiptReaders(where isHere: (UserID) -> Bool) -> [UserID] {
-        guard members.count > ReceiptLimits.audienceMaximum else { return readers.filter(isHere) }
-        return members.indices.compactMap {
+    /// The event that brings `marks` to the members on one node, for whom `isHere` holds. There is
+    /// none if none of them may get a receipt.
+    ///
+    /// - Parameter namesWriters: whether the format has `summariesForWriters`.
+    func receiptEvents(of marks: [Mark], namesWriters: Bool, where isHere: (UserID) -> Bool)
+        -> [DeliveryEvent]
+    {
+        // A very large chat has only summaries, so all who get its receipts are writers.
+        let isVeryLarge: Bool = members.count > ReceiptLimits.audienceMaximum
+        let here: [UserID] = isVeryLarge ? writers(where: isHere) : readers.filter(isHere)
+        guard !here.isEmpty else { return [] }
+        let named: [UserID]? = namesWriters && !isVeryLarge ? writers(where: isHere) : nil
+        let count = UInt16(clamping: members.count)
+        return [DeliveryEvent.receipts(marks, readers: here, writers: named, membersCount: count)]
+    }
+
+    /// The members who have written in the chat since they joined, and so have a `newestID`.
+    private func writers(where isHere: (UserID) -> Bool) -> [UserID] {
+        members.indices.compactMap {
             members[$0].newestID != .zero && isHere(readers[$0]) ? readers[$0] : nil
         }
     }

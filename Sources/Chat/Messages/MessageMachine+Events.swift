@@ -40,11 +40,11 @@ extension MessageMachine {
             let hasRead = mark.read != nil || mark.threadRead != nil
             if hasRead, isHere(mark.user) { events.append(.marked(mark, left: left)) }
         case .receipts(let chat, let marks):
-            let found = chats.withChat(chat) { state, _ in
-                (state.receiptReaders(where: isHere), UInt16(clamping: state.members.count))
+            let namesWriters: Bool = rules.has(.summariesForWriters)
+            let found: [DeliveryEvent]? = chats.withChat(chat) { state, _ in
+                state.receiptEvents(of: marks, namesWriters: namesWriters, where: isHere)
             }
-            guard let (readers, count) = found, !readers.isEmpty else { return }
-            events.append(.receipts(marks, readers: readers, membersCount: count))
+            events += found ?? []
         case .threadChanged(var update):
             update.members.removeAll { !isHere($0.user) }
             if !update.members.isEmpty { events.append(.threadChanged(update)) }

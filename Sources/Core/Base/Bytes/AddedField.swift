@@ -32,6 +32,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case freedChats = 30
     /// In an account: the user's departures from freed chats.
     case freedDepartures = 31
+    /// In the event with a large chat's receipts: the readers who have written in the chat.
+    case receiptWriters = 46
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

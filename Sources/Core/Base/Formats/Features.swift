@@ -217,6 +217,9 @@ extension Feature {
     /// The reply to a command about a chat's roles, bans or settings says whether it has changed
     /// anything. Before, it did not, so the audit log recorded every such command as done.
     @inlinable public static var reportedChanges: Self { Self(since: .eighth) }
+    /// Summaries of receipts go only to the members who have written in the chat. Before, all
+    /// members got them in a chat with up to 1,024 members.
+    @inlinable public static var summariesForWriters: Self { Self(since: .eighth) }
     /// A message's lifetime begins when it is written, even if its chat's time is far ahead.
     /// Before, it began at the entry's time, so such a message outlived the retention.
     @inlinable public static var writtenTimes: Self { Self(since: .eighth) }

@@ -29,7 +29,8 @@ extension GatewayInstance {
         case .marked(let mark, let left, let others, let membersCount):
             if !others.isEmpty {
                 let (readers, count) = (others + [mark.user], Int(membersCount))
-                receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
+                receipts.add(
+                    [mark], for: readers, writers: readers, membersCount: count, at: now.monotonic)
             }
             guard let position = mark.read ?? mark.threadRead else { return }
             // A mark that has moved the read position shows that a person is using its session.
@@ -40,8 +41,10 @@ extension GatewayInstance {
             guard let read = mark.read else { return }
             let threadRead = mark.threads == .likeRead ? read : nil
             push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
-        case .receipts(let marks, let readers, let membersCount):
-            receipts.add(marks, for: readers, membersCount: Int(membersCount), at: now.monotonic)
+        case .receipts(let marks, let readers, let writers, let membersCount):
+            receipts.add(
+                marks, for: readers, writers: writers ?? readers, membersCount: Int(membersCount),
+                at: now.monotonic)
         case .threadChanged(let update):
             for member in update.members { push(.thread(update, for: member), to: member.user) }
         case .deleted(let chat, let members):

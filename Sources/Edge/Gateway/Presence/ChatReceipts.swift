@@ -26,7 +26,8 @@ struct ChatReceipts: Sendable {
     private static let turnHoldersMaximum = 2
 
     private let isSummary: Bool
-    /// The chat's members who are connected to this node.
+    /// The chat's members who are connected to this node. For a summary, only those who have
+    /// written in the chat.
     private(set) var readers: [UserID] = []
     private var membersCount = 0
     /// The marks for the next round. For a summary, each has a single position (see `Mark.parts`),

@@ -63,7 +63,11 @@ struct ReceiptQueue: Sendable {
 
     /// - Parameter marks: they all belong to one chat.
     /// - Parameter readers: the chat's members on this node. They replace those of earlier marks.
-    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int, at now: Instant) {
+    /// - Parameter writers: those of the readers who get summaries.
+    mutating func add(
+        _ marks: [Mark], for readers: [UserID], writers: [UserID], membersCount: Int,
+        at now: Instant
+    ) {
         let isSmall = membersCount <= ReceiptLimits.smallChatMaximum
         guard let chat = marks.first?.chat, size < Self.sizeMaximum / (isSmall ? 1 : 2) else {
             return
@@ -72,11 +76,11 @@ struct ReceiptQueue: Sendable {
             let key = Key(chat: chat, isSummary: isSummary)
             let chatsCount = chats.count
             let growth = chats[key, default: ChatReceipts(isSummary: isSummary)]
-                .add(marks, for: readers, membersCount: membersCount)
+                .add(marks, for: isSummary ? writers : readers, membersCount: membersCount)
             size += growth
             if chats.count > chatsCount { schedule(key, at: now) }
         }
-        if !isSmall { add(isSummary: true) }
+        if !isSmall, !writers.isEmpty { add(isSummary: true) }
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
     }
 

@@ -22,8 +22,8 @@ struct ReceiptRig {
     private var index: UInt64 = 0
     private var connected: Set<UserID> = []
 
-    init() {
-        rules = MachineRules(version: MachineRules.newestVersion(in: .oldestServed))
+    init(format: ClusterFormat = .oldestServed) {
+        rules = MachineRules(version: MachineRules.newestVersion(in: format))
         rig.link(2)
         machine.follow(rules)
     }
@@ -46,13 +46,12 @@ struct ReceiptRig {
         let action = MembershipChange.Action.create(
             kind: .group, history: .all, title: "Rooks", members: members)
         apply(.change(MembershipChange(chat: chat, version: 1, actor: users[0], action: action)))
-        for _ in 2...4 {
-            let id = ClientMessageID(time: rig.now.wall, random: (index, index))
-            apply(
-                .post(
-                    Post(chat: chat, sender: users[0], clientID: id, body: MessageBody(text: "hi")))
-            )
-        }
+        for _ in 2...4 { post(in: chat, by: users[0]) }
+    }
+
+    mutating func post(in chat: ChatID, by user: UserID) {
+        let id = ClientMessageID(time: rig.now.wall, random: (index, index))
+        apply(.post(Post(chat: chat, sender: user, clientID: id, body: MessageBody(text: "hi"))))
     }
 
     /// Applies the marks as one command.
@@ -82,8 +81,8 @@ struct ReceiptRig {
         for event in events {
             switch event {
             case .marked(_, _, let others, _): streamedCount += 1 + others.count
-            case .receipts(let marks, let readers, _):
-                streamedCount += marks.count + readers.count
+            case .receipts(let marks, let readers, let writers, _):
+                streamedCount += marks.count + readers.count + (writers?.count ?? 0)
             case .appended, .threadChanged, .deleted: continue
             }
             rig.deliver(event)

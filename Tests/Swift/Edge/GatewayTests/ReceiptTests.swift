@@ -123,6 +123,35 @@ struct ReceiptTests {
         #expect(try connections.map { try group.receipts(on: $0).count } == [1, 0, 0])
     }
 
+    @Test(arguments: [ClusterFormat.seventh, .eighth])
+    func `from format 8, only writers get summaries`(format: ClusterFormat) throws {
+        var group = ReceiptRig(format: format)
+        group.create(chat, of: users)
+        let connections = [
+            try group.connect(author, .summary), try group.connect(users[1], .summary),
+            try group.connect(users[1], .each),
+        ]
+        group.mark(chat, by: [users[2], users[3]], delivered: 4)
+        group.pass(milliseconds: 1_100)
+        let counts = try connections.map { try group.receipts(on: $0).count }
+        #expect(counts == [1, format == .eighth ? 0 : 1, 2])
+
+        group.post(in: chat, by: users[1])
+        group.mark(chat, by: [users[2]], delivered: 5)
+        group.pass(milliseconds: 1_100)
+        let later = try group.receipts(on: connections[1])
+        #expect(later == [Receipt(chat: chat, user: users[2], delivered: SequenceNumber(5))])
+    }
+
+    @Test func `in a small chat, members who have not written get receipts too`() throws {
+        var group = ReceiptRig(format: .eighth)
+        group.create(chat, of: ReceiptRig.users(1...32))
+        let connection = try group.connect(users[1], .summary)
+        group.mark(chat, by: [users[2], users[3]], delivered: 4)
+        group.pass(milliseconds: 5)
+        #expect(try group.receipts(on: connection).map(\.user) == [users[2], users[3]])
+    }
+
     // MARK: Privacy
 
     @Test func `a summary passes over members who hide their reads`() throws {

@@ -7,7 +7,8 @@ import 'types.dart';
 
 /// The positions of the other members of one chat, by their ids. It stays current until [close].
 ///
-/// In a chat with more than 32 members, only the highest positions stay current.
+/// In a chat with more than 32 members, only the highest positions stay current, and only once the
+/// user has written there.
 final class Receipts implements Live<Map<String, Receipt>> {
   /// Apps use `Rookery.openReceipts`.
   Receipts(this._context, this.chat) {

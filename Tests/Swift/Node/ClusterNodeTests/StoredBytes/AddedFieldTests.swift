@@ -100,6 +100,11 @@ struct AddedFieldTests {
         return key
     }
 
+    private static var receiptsForWriter: DeliveryEvent {
+        DeliveryEvent.receipts(
+            [], readers: [UserID(1), UserID(2)], writers: [UserID(2)], membersCount: 33)
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -115,6 +120,7 @@ struct AddedFieldTests {
         case .frozenChat: (GroupSettings(isFrozen: true), .eighth)
         case .freedChats: (FreedChatSnapshot(), .eighth)
         case .freedDepartures: (freedDeparture, .eighth)
+        case .receiptWriters: (receiptsForWriter, .eighth)
         }
     }
 

@@ -564,7 +564,7 @@ enum LargestSamples {
                 })),
         .receipts(
             members.map { Mark(chat: chat, user: $0.user, delivered: seq, read: seq) },
-            readers: members.map(\.user), membersCount: .max),
+            readers: members.map(\.user), writers: members.map(\.user), membersCount: .max),
         .deleted(chat: chat, members: members.map(\.user)),
     ]
 
