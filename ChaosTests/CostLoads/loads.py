@@ -4,7 +4,7 @@ import random
 from collections.abc import Callable, Iterator
 
 from cluster import MILLISECOND, SECOND, expect
-from scene import APNS, PAIRS, RARE_WORDS, READER_MESSAGES, Scene
+from scene import APNS, PAIRS, RARE_WORDS, READER_MESSAGES, Scene, mark_call
 
 Steps = Iterator[int]
 Load = Callable[[Scene], Steps]
@@ -44,28 +44,44 @@ def batch(scene: Scene) -> Steps:
 
 
 def direct(scene: Scene) -> Steps:
-    """a direct message to another node with typing and both receipts, at 1,000 a second"""
-    cluster, pairs = scene.cluster, scene.make_pairs("talker", 100)
+    """a direct message to another node with typing and both receipts, at 300 a second"""
+    cluster, pairs, chance = scene.cluster, scene.make_pairs("talker", 300), random.Random(1)
     senders = scene.connect(pair.sender for pair in pairs)
     receivers = scene.connect((pair.receiver for pair in pairs), shift=1)
+    heads = [0] * len(pairs)
+
+    def write(index: int) -> None:
+        chat = pairs[index].chat
+        senders[index].say({"op": "typing", "chat": chat, "on": False})
+        heads[index] = scene.send(senders[index], [scene.draft(chat)])[0]["seq"]
+        receivers[index].say(mark_call(chat, "delivered", heads[index]))
 
     def act() -> int:
+        """One second, in which each chat's previous message is read and its next one is typed."""
+        began, previous = cluster.now, list(heads)
+        steps = [
+            (chance.randrange(SECOND), step, index)
+            for step in ("type", "write", "read")
+            for index in range(len(pairs))
+        ]
         with (
             cluster.awaiting("typing", len(pairs)),
             cluster.awaiting("entry", 2 * len(pairs)),
             cluster.awaiting("read receipt", len(pairs)),
         ):
-            for pair, sender, receiver in zip(pairs, senders, receivers, strict=True):
-                end = cluster.now + MILLISECOND
-                sender.say({"op": "typing", "chat": pair.chat, "on": True})
-                cluster.run(250)
-                seq = scene.send(sender, [scene.draft(pair.chat)])[0]["seq"]
-                receiver.say({"op": "mark", "chat": pair.chat, "delivered": seq})
-                cluster.run(250)
-                receiver.say({"op": "mark", "chat": pair.chat, "read": seq})
-                cluster.run(max(100, end - cluster.now))
+            for time, step, index in sorted(steps):
+                cluster.run(max(0, began + time - cluster.now))
+                if step == "type":
+                    senders[index].say({"op": "typing", "chat": pairs[index].chat, "on": True})
+                elif step == "write":
+                    write(index)
+                else:
+                    receivers[index].say(mark_call(pairs[index].chat, "read", previous[index]))
         return len(pairs)
 
+    for index in range(len(pairs)):
+        write(index)
+    cluster.run(SECOND)
     return after_warm_up(act)
 
 

@@ -20,7 +20,7 @@ from cluster import (
     expect,
 )
 from planned import CONNECTS, MESSAGES, PARTITIONS, Period, partition
-from scene import APNS, Pair, Scene, Sizes, User, configuration
+from scene import APNS, Pair, Scene, Sizes, User, configuration, mark_call
 
 # The rates of each node, in a second. Each run has one more of these operations than the last.
 RATES = {"message": MESSAGES, "connect": CONNECTS, "sync": CONNECTS, "notification": MESSAGES // 3}
@@ -162,7 +162,7 @@ class PhoneScene(Scene):
             for pair in pairs
         )
         for pair, answer in zip(pairs, answers, strict=True):
-            self.sockets[pair.receiver].say(mark(pair.chat, "read", answer["seq"]))
+            self.sockets[pair.receiver].say(mark_call(pair.chat, "read", answer["seq"]))
 
     # Operations
 
@@ -184,8 +184,8 @@ class PhoneScene(Scene):
             answers = self.sockets[writer].answers
             for sent in answers:
                 chat, _, receiver = self.unacknowledged.pop(sent["id"])
-                self.sockets[receiver].say(mark(chat, "delivered", sent["seq"]))
-                self.after_pause(receiver, mark(chat, "read", sent["seq"]))
+                self.sockets[receiver].say(mark_call(chat, "delivered", sent["seq"]))
+                self.after_pause(receiver, mark_call(chat, "read", sent["seq"]))
             answers.clear()
 
     def add_connect(self, number: int) -> None:
@@ -273,12 +273,6 @@ class PhoneScene(Scene):
             with self.fork() as scene:
                 runs[name] = scene.run(others[:count], name)
         return runs | {last: notified}
-
-
-def mark(chat: str, position: str, seq: int) -> JSON:
-    """The JavaScript library marks in a direct chat by a call."""
-    call = {"op": "call", "id": 1, "method": "PUT"}
-    return call | {"path": f"/v1/chats/{chat}/marks", "body": {position: seq}}
 
 
 def typing(chat: str, **fields: bool) -> JSON:

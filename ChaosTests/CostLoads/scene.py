@@ -331,3 +331,9 @@ class Scene:
 
     def runs_count(self) -> int:
         return sum(node["runs"] for node in self.cluster.ask("status"))
+
+
+def mark_call(chat: str, position: str, seq: int) -> JSON:
+    """A mark as a call on the socket, which the node answers after the commit."""
+    call = {"op": "call", "id": 1, "method": "PUT"}
+    return call | {"path": f"/v1/chats/{chat}/marks", "body": {position: seq}}

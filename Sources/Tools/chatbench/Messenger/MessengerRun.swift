@@ -10,7 +10,7 @@ import SystemIO
 struct MessengerRun: ~Copyable {
     /// Descriptors for other things than the users' sockets.
     private static let spareDescriptorsCount = 200
-    /// How many chats get their first message per second during the warm-up.
+    /// How many users write their first message per second during the warm-up.
     private static let openingRate = 1_500.0
     private static let idleSampleTime: Duration = .seconds(3)
 
@@ -178,13 +178,15 @@ struct MessengerRun: ~Copyable {
         figures["message_net_cpu_us"] = max(0, all - idle)
     }
 
-    /// A new group chat is a chat request for its other members. A member's first message or read
-    /// mark accepts it, which costs a second commit. So each chat first gets one message that all
-    /// members read. Then the load itself runs for the time of the warm-up.
+    /// A new chat is a chat request for its other members, and accepting it costs a second commit.
+    /// A read mark accepts a group chat, but only a message accepts a direct chat. So each group
+    /// chat first gets one message that all members read, and both members of a direct chat write.
+    /// Then the load itself runs for the time of the warm-up.
     private mutating func warmUp() throws(BenchFailure) {
         users.settings = settings.with(\.rate, Self.openingRate).with(\.hasTyping, false)
         (users.settings.receipts, users.settings.marks) = (.summary, .frames)
-        try warmUp(Array(stride(from: 0, to: settings.connections, by: settings.members)))
+        let step: Int = settings.members == 2 ? 1 : settings.members
+        try warmUp(Array(stride(from: 0, to: settings.connections, by: step)))
         users.settings = settings
         try warmUp(randomSenders(forSeconds: settings.warmUpSeconds))
     }
