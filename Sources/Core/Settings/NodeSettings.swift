@@ -33,9 +33,8 @@ public struct NodeSettings: Sendable {
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.
     public var limitsInFile: [String] = []
-    /// The longest time for which the node collects its users' marks, before it proposes them
-    /// together.
-    public var markInterval: Duration = .milliseconds(200)
+    /// The interval at which the node proposes its users' marks together.
+    public var markInterval: Duration = .milliseconds(100)
     /// The most bytes of messages in one frame between nodes. Further messages are sent in the next
     /// frame.
     public var frameBytesMaximum = 1 << 20

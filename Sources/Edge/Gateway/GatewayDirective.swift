@@ -15,6 +15,8 @@ public enum GatewayDirective: Hashable, Sendable {
     /// Send this request to a replica group, and answer with one call of
     /// `GatewayInstance.answered`. Commands for one chat must reach its log in array order.
     case ask(RequestID, ClusterRequest)
+    /// A query waits for this user's calls that set marks, so propose those marks now.
+    case hurryMarks(of: UserID)
     /// Do this on another thread, and answer with one call of `workDone`.
     case work(RequestID, GatewayWork)
     /// The user needs no push notification now: one of their devices was used recently, and has

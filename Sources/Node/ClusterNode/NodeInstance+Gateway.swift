@@ -110,6 +110,7 @@ extension NodeInstance {
                 .connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node,
                 isDeferrable: true)
         case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
+        case .hurryMarks(let user): chatRequests.hurryMarks(of: user, at: moment.monotonic)
         case .work(let request, let work):
             startWork(WorkRequest(work), for: .gateway(request), into: &directives)
         case .recordPresence(let user): hooks.recordPresence(user, at: moment.monotonic)

@@ -109,7 +109,6 @@ extension NodeInstance {
         // A deferral is how long work that is not urgent may wait, to be sent with other work.
         let (deferral, queryDeferral) = (peers.deferral, peers.queryDeferral)
         (chatRequests.queryDeferral, hooks.queryDeferral) = (queryDeferral, queryDeferral)
-        chatRequests.markDeferral = deferral
         gateway.call { gateway, _ in gateway.setReceiptDeferral(deferral) }
         router.followDelays(table.quorumDelay)
         reconciler.call { $0.leaders.delays = table }

@@ -44,7 +44,7 @@ package struct PeerLinks: Sendable {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
 
-    /// How long deferrable work waits at most for other work to join it: marks, appends, the
+    /// How long deferrable work waits at most for other work to join it: appends, the
     /// confirmations of linearizable reads, and queries about delivery and read receipts. These do
     /// not multiply with the nodes as frames do, so their deferral stops growing at 25 ms.
     var deferral: Duration { min(outgoing.deferralMaximum, .milliseconds(25)) }

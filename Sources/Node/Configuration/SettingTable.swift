@@ -274,8 +274,8 @@ public enum SettingTable {
             "Unsent bytes to a subscriber at which its stream pauses."),
         SettingKey(
             "delivery", "markIntervalMilliseconds", .milliseconds(\.node.markInterval), 1...60_000,
-            "Longest time for which a busy node collects the read and received positions of its"
-                + " users; others take a tenth at most."
-                + " Higher: fewer log entries, later delivery and read receipts."),
+            "Interval at which a node stores the read and received positions of its users."
+                + " A chat's first delivery in an interval does not wait."
+                + " Higher: fewer log entries, later read receipts."),
     ]
 }

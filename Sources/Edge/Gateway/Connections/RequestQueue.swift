@@ -53,6 +53,12 @@ struct RequestQueue: Sendable {
     /// queue.
     mutating func checkHeldBack() -> Bool { hasWaiting && outstanding == 0 }
 
+    /// Whether a waiting query cannot start before the calls that set marks are answered. It is
+    /// `mutating` for the same reason.
+    mutating func checkQueryAwaitsMarks() -> Bool {
+        outstandingMarks > 0 && hasWaiting && waiting[front].weight.kind == .query
+    }
+
     /// The same as `hasWaiting`, but `mutating`, so that Swift does not copy the queue.
     mutating func checkWaiting() -> Bool { hasWaiting }
 

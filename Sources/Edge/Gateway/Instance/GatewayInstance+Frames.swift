@@ -141,6 +141,11 @@ extension GatewayInstance {
         while let next = takeWaiting(of: connection) {
             start(next.frame, next.weight, on: connection)
         }
+        if sockets.update(connection, { $0.requests.checkQueryAwaitsMarks() }) == true,
+            let user = connections.update(connection, { $0.identity.user })
+        {
+            directives.append(.hurryMarks(of: user))
+        }
         guard sockets.update(connection, { $0.requests.checkHeldBack() }) == true else { return }
         // The next request waits until the client has read earlier answers. No request is in
         // progress whose answer would start it, so use a timer.

@@ -92,15 +92,13 @@ public struct ChatRequests: Sendable {
     public var linkAllowance: Duration = .zero
     /// The longest time for which the nodes put off a list's query; zero if they do not defer it.
     public var queryDeferral: Duration = .zero
-    /// How long a mark waits at most for others, unless its group is busy.
-    public var markDeferral: Duration = .zero
     /// How long a list waits for the answer of a message group.
     public var groupTimeout: Duration { Self.answerTimeout + linkAllowance + queryDeferral }
     private var directives = DirectiveQueue<Directive>()
 
     public init(markInterval: Duration, accountsGroup: ReplicaGroupID?) {
         self.accountsGroup = accountsGroup
-        marks = MarkCollector(intervalMaximum: markInterval)
+        marks = MarkCollector(interval: markInterval)
     }
 
     public var hasDirectives: Bool { !directives.isEmpty }
@@ -114,6 +112,11 @@ public struct ChatRequests: Sendable {
     /// `answer` once the command with the mark has a result.
     public mutating func add(_ mark: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
         marks.add(mark, to: group, at: now)
+    }
+
+    /// Ends the wait of the marks that the user has set by calls, because a query waits for them.
+    public mutating func hurryMarks(of user: UserID, at now: Instant) {
+        marks.hurry(callsOf: user, at: now)
     }
 
     /// Answers the API calls that wait for the marks of a command. If its group has ended, the
@@ -150,7 +153,7 @@ public struct ChatRequests: Sendable {
 
     public mutating func timeDidAdvance(to now: Instant) {
         while let first = deadlines.first, first.at <= now { finish(first.request) }
-        for (group, marks) in marks.take(at: now, deferral: markDeferral) {
+        for (group, marks) in marks.take(at: now) {
             directives.append(.propose(marks, group))
         }
     }

@@ -17,13 +17,15 @@ public struct CollectedMark: Hashable, Sendable {
 /// Batches the marks of this node's users, by replica group. A mark says how far a member has
 /// received or read a chat, and only the highest positions are kept.
 ///
-/// A sender waits for the delivery or read receipt, so a single mark should leave at once. But a
-/// thousand members who read one message should not cause a thousand log entries. So a mark waits
-/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy.
+/// Each log entry costs a sync on every replica, and a thousand members may read one message. So
+/// the node proposes its marks once in each interval. A mark that finds no interval running leaves
+/// at once, and begins one.
 ///
-/// Time is divided into intervals. An interval lasts a tenth of `intervalMaximum` (by default
-/// 20 of 200 ms), and longer under load. A group that gets a command with several marks is busy,
-/// and its further marks wait until the interval ends.
+/// Somebody waits for two kinds of marks. These leave at once, and take the other marks of their
+/// replica group along:
+///
+/// - a chat's first `delivered` in an interval, because the sender watches for the receipt;
+/// - a call that holds up a query of its connection (`hurry`).
 struct MarkCollector: Sendable {
     /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {
@@ -37,25 +39,27 @@ struct MarkCollector: Sendable {
         }
     }
 
-    /// Each mark in an interval adds this much to the length of the next interval. So the interval
-    /// grows, up to `intervalMaximum`, as long as a node gets more than 4,000 marks a second.
-    private static let intervalPerMark: Duration = .microseconds(250)
+    private struct Caller: Hashable {
+        let user: UserID
+        let group: ReplicaGroupID
+    }
+
     /// A command must not grow with the number of readers.
     private static let commandMarksMaximum = 4_096
 
-    private let intervalMaximum: Duration
+    private let interval: Duration
     private var marks: SortedMap<ReplicaGroupID, SortedMap<Reader, CollectedMark>> = SortedMap()
     private(set) var nextDeadline: Instant?
-    /// No marks of `busyGroups` are proposed before this time.
     private var intervalEnd = Instant(nanoseconds: .min)
-    /// No marks of the other groups are proposed before this time.
-    private var pauseEnd = Instant(nanoseconds: .min)
-    /// This set is only used for look-ups, so its order does not matter.
-    private var busyGroups: Set<ReplicaGroupID> = []
-    /// This counts the marks of the interval, including those that were merged.
-    private var addedCount = 0
+    // These sets are only used for look-ups, so their order does not matter.
+    /// The groups whose marks leave with the next `take`, although the interval has not ended.
+    private var urgentGroups: Set<ReplicaGroupID> = []
+    /// The chats for which a `delivered` has left in this interval.
+    private var deliveredChats: Set<ChatID> = []
+    /// The users whose calls wait here, each with the group of its mark.
+    private var callers: Set<Caller> = []
 
-    init(intervalMaximum: Duration) { self.intervalMaximum = intervalMaximum }
+    init(interval: Duration) { self.interval = interval }
 
     mutating func add(_ added: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
         let mark = added.mark
@@ -65,38 +69,41 @@ struct MarkCollector: Sendable {
             $0.calls += added.calls
         }
         if merged == nil { marks[group, default: SortedMap()][reader] = added }
-        addedCount += 1
-        let due = max(now, busyGroups.contains(group) ? intervalEnd : pauseEnd)
-        nextDeadline = .earliest(nextDeadline, due)
+        if !added.calls.isEmpty { callers.insert(Caller(user: mark.user, group: group)) }
+        let isUrgent: Bool = mark.delivered != nil && !deliveredChats.contains(mark.chat)
+        if isUrgent { urgentGroups.insert(group) }
+        nextDeadline = .earliest(nextDeadline, isUrgent ? now : max(now, intervalEnd))
+    }
+
+    /// Makes the marks due for which calls of this user wait.
+    mutating func hurry(callsOf user: UserID, at now: Instant) {
+        for group in marks.keys where callers.contains(Caller(user: user, group: group)) {
+            urgentGroups.insert(group)
+            nextDeadline = .earliest(nextDeadline, now)
+        }
     }
 
     /// Returns the marks that are due, divided into commands of bounded size.
-    ///
-    /// - Parameter deferral: the pause before the next marks of groups that are not busy.
-    mutating func take(
-        at now: Instant, deferral: Duration
-    ) -> [(group: ReplicaGroupID, marks: [CollectedMark])] {
+    mutating func take(at now: Instant) -> [(group: ReplicaGroupID, marks: [CollectedMark])] {
         guard let deadline = nextDeadline, deadline <= now else { return [] }
-        pauseEnd = now + min(deferral, intervalMaximum / 10)
-        if intervalEnd <= now { beginInterval(at: now) }
+        let beginsInterval: Bool = intervalEnd <= now
+        if beginsInterval {
+            intervalEnd = now + interval
+            deliveredChats.removeAll(keepingCapacity: true)
+        }
         var commands: [(group: ReplicaGroupID, marks: [CollectedMark])] = []
-        for group in marks.keys where !busyGroups.contains(group) {
+        for group in marks.keys where beginsInterval || urgentGroups.contains(group) {
             let taken = marks.removeValue(forKey: group)?.values ?? []
-            if taken.count > 1 { busyGroups.insert(group) }
+            for collected in taken {
+                if collected.mark.delivered != nil { deliveredChats.insert(collected.mark.chat) }
+                callers.remove(Caller(user: collected.mark.user, group: group))
+            }
             for start in stride(from: 0, to: taken.count, by: Self.commandMarksMaximum) {
                 commands.append((group, Array(taken[start...].prefix(Self.commandMarksMaximum))))
             }
         }
+        urgentGroups.removeAll(keepingCapacity: true)
         nextDeadline = marks.isEmpty ? nil : intervalEnd
         return commands
-    }
-
-    private mutating func beginInterval(at now: Instant) {
-        let (shortest, grown) = (intervalMaximum / 10, Self.intervalPerMark * addedCount)
-        intervalEnd = now + min(max(shortest, grown), intervalMaximum)
-        // If there were enough marks to lengthen the interval, all groups wait for its end.
-        if grown > shortest { pauseEnd = intervalEnd }
-        addedCount = 0
-        busyGroups.removeAll(keepingCapacity: true)
     }
 }

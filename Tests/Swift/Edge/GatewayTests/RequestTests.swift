@@ -184,8 +184,10 @@ import Testing
             rig.text(#"{"op":"call","id":\#(chat),\#(call)}"#, on: client)
         }
         rig.text(send(4), on: client)
+        #expect(rig.hurried.isEmpty)
         rig.text(#"{"op":"get","id":5,"chat":"4"}"#, on: client)
         #expect(rig.asked.count == 4)
+        #expect(Set(rig.hurried) == [user])
         for _ in 1...2 { rig.answer(.message(.marked)) }
         #expect(rig.asked.count == 2)
         rig.answer(.message(.marked))

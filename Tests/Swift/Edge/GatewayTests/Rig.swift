@@ -22,6 +22,7 @@ struct Rig {
     var closed: Set<ConnectionID> = []
     /// Users who have answered a probe.
     var present: [UserID] = []
+    var hurried: [UserID] = []
     var audited: [AuditEntry] = []
     var observations: [GatewayObservation] = []
     /// Whether `awaitRevocations` appears in `asked`. Otherwise it is answered at once.
@@ -131,6 +132,7 @@ struct Rig {
                     acknowledge(change, by: peer.rawValue)
                 }
             case .ask(let request, let question): asked.append((request, question))
+            case .hurryMarks(let user): hurried.append(user)
             case .work(let request, let work): works.append((request, work))
             case .recordPresence(let user): present.append(user)
             case .audit(let entry): audited.append(entry)

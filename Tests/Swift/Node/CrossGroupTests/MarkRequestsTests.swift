@@ -11,10 +11,7 @@ struct MarkRequestsTests {
     private let group = ReplicaGroupID(100)
     private let otherGroup = ReplicaGroupID(101)
     private let partitions = PartitionMap.balanced(shardsCount: 2)
-    /// Busy groups wait for 10 ms, and others for 2.
     private var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: nil)
-
-    init() { requests.markDeferral = .milliseconds(2) }
 
     private func mark(
         of user: UInt64, in chat: UInt64 = 1, read: UInt64 = 2, calls: [UInt64] = []
@@ -22,6 +19,15 @@ struct MarkRequestsTests {
         CollectedMark(
             Mark(chat: ChatID(chat), user: UserID(user), read: SequenceNumber(read)),
             calls: calls.map { RequestID($0) })
+    }
+
+    private func delivery(to user: UInt64, in chat: UInt64 = 1) -> CollectedMark {
+        CollectedMark(Mark(chat: ChatID(chat), user: UserID(user), delivered: SequenceNumber(2)))
+    }
+
+    private mutating func beginInterval() {
+        requests.add(mark(of: 99, in: 99), to: group, at: start)
+        _ = commands(after: 0)
     }
 
     private mutating func takeDirectives() -> (
@@ -56,25 +62,67 @@ struct MarkRequestsTests {
         #expect(requests.nextDeadline == nil)
     }
 
-    @Test(arguments: [(UInt64(1), 2), (2, 10), (200, 50), (1_000, 100)])
-    mutating func `wait longer the more were proposed before`(count: UInt64, milliseconds: Int) {
-        for user in 1...count { requests.add(mark(of: user), to: group, at: start) }
-        requests.timeDidAdvance(to: start)
-        requests.add(mark(of: 1), to: group, at: start)
-        #expect(requests.nextDeadline == start + .milliseconds(milliseconds))
+    @Test mutating func `of all groups wait for the end of the interval`() {
+        beginInterval()
+        requests.add(mark(of: 1), to: group, at: start + .milliseconds(1))
+        requests.add(mark(of: 2, in: 2, calls: [7]), to: otherGroup, at: start + .milliseconds(60))
+        #expect(requests.nextDeadline == start + .milliseconds(100))
+        let (early, late) = (commands(after: 99), commands(after: 100))
+        #expect(early.isEmpty)
+        #expect(late == [group: [[mark(of: 1)]], otherGroup: [[mark(of: 2, in: 2, calls: [7])]]])
     }
 
-    @Test mutating func `of a busy group do not delay those of another group`() {
-        for user: UInt64 in 1...2 { requests.add(mark(of: user), to: group, at: start) }
-        _ = commands(after: 0)
+    @Test mutating func `leave with the first delivery of a chat in their group`() {
+        beginInterval()
+        requests.add(mark(of: 1), to: group, at: start)
+        requests.add(mark(of: 2, in: 2), to: otherGroup, at: start)
+        requests.add(delivery(to: 3), to: group, at: start)
+        let first = commands(after: 0)
+        #expect(first == [group: [[mark(of: 1), delivery(to: 3)]]])
+        requests.add(delivery(to: 4), to: group, at: start)
+        #expect(requests.nextDeadline == start + .milliseconds(100))
+        requests.add(delivery(to: 5, in: 3), to: group, at: start)
+        let second = commands(after: 0)
+        #expect(second == [group: [[delivery(to: 4), delivery(to: 5, in: 3)]]])
+        // The next interval has its own first delivery.
+        _ = commands(after: 100)
+        requests.add(delivery(to: 6), to: group, at: start + .milliseconds(101))
+        #expect(requests.nextDeadline == start + .milliseconds(101))
+    }
+
+    @Test mutating func `of a call leave at once when its user hurries them`() {
+        beginInterval()
+        requests.add(mark(of: 1, calls: [7]), to: group, at: start)
+        requests.add(mark(of: 2, in: 2, calls: [8]), to: otherGroup, at: start)
+        requests.hurryMarks(of: UserID(1), at: start)
+        let hurried = commands(after: 0)
+        #expect(hurried == [group: [[mark(of: 1, calls: [7])]]])
+        // The call has left, so it cannot hurry the marks of others.
         requests.add(mark(of: 3), to: group, at: start)
-        requests.add(mark(of: 4), to: otherGroup, at: start)
-        let (early, late) = (commands(after: 2), commands(after: 10))
-        #expect(early == [otherGroup: [[mark(of: 4)]]])
-        #expect(late == [group: [[mark(of: 3)]]])
-        // That command had one mark, so the group is no longer busy.
-        requests.add(mark(of: 5), to: group, at: start + .milliseconds(10))
-        #expect(requests.nextDeadline == start + .milliseconds(12))
+        requests.hurryMarks(of: UserID(1), at: start)
+        #expect(requests.nextDeadline == start + .milliseconds(100))
+    }
+
+    /// One of three nodes in chatbench's `group1000_read`, which may take 45 entries in all.
+    @Test mutating func `of 333 members who get and read a message make 15 commands at most`() {
+        var (commandsCount, marksCount) = (0, 0)
+        for milliseconds in 0...1_700 {
+            let now = start + .milliseconds(milliseconds)
+            for user in 1...333 {
+                if milliseconds == user / 10 {
+                    requests.add(delivery(to: UInt64(user)), to: group, at: now)
+                }
+                if milliseconds == 500 + user * 3 {
+                    requests.add(mark(of: UInt64(user)), to: group, at: now)
+                }
+            }
+            for command in commands(after: milliseconds)[group] ?? [] {
+                commandsCount += 1
+                marksCount += command.count
+            }
+        }
+        #expect(commandsCount <= 15)
+        #expect(marksCount == 666)
     }
 
     @Test(arguments: [ClusterResponse.message(.marked), .failed(.overloaded), .failed(.groupEnded)])

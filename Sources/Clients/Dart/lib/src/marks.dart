@@ -4,13 +4,16 @@ import 'context.dart';
 import 'exception.dart';
 import 'types.dart';
 
-/// The positions that the cluster has yet to learn. They are sent one by one, so that a long list
-/// does not hold up messages.
+/// The positions that the cluster has yet to learn. A node answers a call only after its
+/// interval for marks, so several are sent together. They are few, so that a long list does not
+/// hold up messages.
 final class Marks {
   /// Begins without marks.
   Marks(this._context) {
     _context.connection.began.listen((_) => _job.schedule());
   }
+
+  static const _batchSize = 6;
 
   final Context _context;
 
@@ -45,24 +48,32 @@ final class Marks {
 
   Future<void> _send() async {
     // Marks that arrive meanwhile wait for the next run, so a busy chat causes few calls.
-    for (var left = read.length + _delivered.length; left > 0; left--) {
-      final isRead = read.isNotEmpty;
-      final pending = isRead ? read : _delivered;
-      if (pending.isEmpty) return;
-      final MapEntry(key: place, value: seq) = pending.entries.first;
-      final [chat, ...thread] = place.split('/');
-      final Json body = {
-        isRead ? 'read' : 'delivered': seq,
-        if (thread case ['0']) 'threads': false,
-        if (thread case [final first] when first != '0') 'thread': int.parse(first),
-      };
-      try {
-        await _context.callOnce('PUT', '/v1/chats/$chat/marks', body);
-      } on RookeryException catch (error) {
-        if (error.isTemporary) rethrow;
-        if (error.code != 'not_found') _context.report(error);
-      }
-      if (pending[place] == seq) pending.remove(place);
+    final due = [
+      for (final pending in [read, _delivered])
+        for (final place in pending.keys) (pending, place),
+    ];
+    for (var start = 0; start < due.length; start += _batchSize) {
+      await Future.wait([
+        for (final (pending, place) in due.skip(start).take(_batchSize)) _sendOne(pending, place),
+      ]);
     }
+  }
+
+  Future<void> _sendOne(Map<String, int> pending, String place) async {
+    final seq = pending[place];
+    if (seq == null) return;
+    final [chat, ...thread] = place.split('/');
+    final Json body = {
+      identical(pending, read) ? 'read' : 'delivered': seq,
+      if (thread case ['0']) 'threads': false,
+      if (thread case [final first] when first != '0') 'thread': int.parse(first),
+    };
+    try {
+      await _context.callOnce('PUT', '/v1/chats/$chat/marks', body);
+    } on RookeryException catch (error) {
+      if (error.isTemporary) rethrow;
+      if (error.code != 'not_found') _context.report(error);
+    }
+    if (pending[place] == seq) pending.remove(place);
   }
 }

@@ -63,12 +63,18 @@ struct CostTests {
         #expect(Double(counts.turns) / 300 <= 42, "\(counts)")
     }
 
-    @Test("on an idle cluster, typing arrives and a receipt comes within 10 ms")
+    private mutating func receiptsCount() throws -> Int {
+        try phones[0].read(&cluster)
+        return phones[0].frames.filter { if case .receipt = $0 { true } else { false } }.count
+    }
+
+    @Test("typing and a delivery receipt wait for no timer, and a read receipt for one interval")
     mutating func idle() throws {
         try talk(in: 0, step: .milliseconds(10))
-        try phones[0].read(&cluster)
-        let receipts = phones[0].frames.filter { if case .receipt = $0 { true } else { false } }
-        #expect(receipts.count == 2)
+        let early = try receiptsCount()
+        cluster.pass(.milliseconds(100))
+        let late = try receiptsCount()
+        #expect(early == 1 && late == 2)
         #expect(phones[1].frames.contains { if case .typing = $0 { true } else { false } })
     }
 }

@@ -42,7 +42,7 @@ struct MarkCallTests {
     @Test mutating func `share log entries`() throws {
         let before = lastIndex()
         let sockets = try beginMarks(by: members)
-        cluster.pass(.milliseconds(100))
+        cluster.pass(.milliseconds(200))
         let entriesCount = lastIndex() - before
         #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12))
         #expect((1...2).contains(entriesCount))
@@ -54,11 +54,39 @@ struct MarkCallTests {
         let stranger = try cluster.register("stranger")
         let before = lastIndex()
         let sockets = try beginMarks(by: members + [stranger])
-        cluster.pass(.milliseconds(100))
+        cluster.pass(.milliseconds(200))
         let entriesCount = lastIndex() - before
         #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12) + [404])
         // The refused command was halved, and not repeated for each mark.
         #expect((3...10).contains(entriesCount))
+    }
+
+    @Test mutating func `wait for no timer if a page and a message wait for them`() throws {
+        var phone = try Phone(members[0], at: leader, in: &cluster)
+        func call(_ id: Int64, read: Int64) -> ClientFrame {
+            let target = Bytes("/v1/chats/\(chat.digits)/marks")
+            let body: JSONValue = ["read": .integer(read)]
+            return .call(CallFrame(id: .number(id), method: "PUT", target: target, body: body))
+        }
+        let (first, second) = (call(2, read: 1), call(3, read: 2))
+        // The first mark begins an interval, so the second one waits.
+        for frame in [first, second] {
+            phone.say(frame, in: &cluster)
+            cluster.pass(.milliseconds(10))
+        }
+        try phone.read(&cluster)
+        #expect(Self.answersCount(of: phone) == 1)
+        let get = GetFrame(id: .number(4), chat: chat, position: .after(.zero), limit: 10)
+        let draft = try MessageDraft(decoding: cluster.draft(2, "hello"))
+        phone.say(.get(get), in: &cluster)
+        phone.say(.send(SendFrame(id: .number(5), chat: chat, draft: draft)), in: &cluster)
+        cluster.pass(.milliseconds(20))
+        try phone.read(&cluster)
+        #expect(Self.answersCount(of: phone) == 4)
+    }
+
+    private static func answersCount(of phone: Phone) -> Int {
+        phone.frames.filter { if case .ok = $0 { true } else { false } }.count
     }
 
     @Test mutating func `are not confirmed without a majority`() throws {
