@@ -52,9 +52,8 @@ def direct(scene: Scene) -> Steps:
 
     def write(index: int) -> None:
         chat = pairs[index].chat
-        senders[index].say({"op": "typing", "chat": chat, "on": False})
         heads[index] = scene.send(senders[index], [scene.draft(chat)])[0]["seq"]
-        receivers[index].say(mark_call(chat, "delivered", heads[index]))
+        receivers[index].say({"op": "mark", "chat": chat, "delivered": heads[index]})
 
     def act() -> int:
         """One second, in which each chat's previous message is read and its next one is typed."""

@@ -171,12 +171,12 @@ class PhoneScene(Scene):
         self.planned.setdefault(time, []).extend((user, frame) for frame in frames)
 
     def add_message(self, number: int) -> None:
-        """The sender begins to type, and ends that when she sends."""
+        """The sender begins to type, and her message ends that."""
         chat, sender, _ = self.unacknowledged[number] = self.chance.choice(
             self.chance.choice(self.talks)
         )
-        self.sockets[sender].say(typing(chat, on=True))
-        self.after_pause(sender, typing(chat, on=False), self.draft(chat, id=number))
+        self.sockets[sender].say({"op": "typing", "chat": chat, "on": True})
+        self.after_pause(sender, self.draft(chat, id=number))
 
     def mark_acknowledged(self) -> None:
         """The receiver has a message at about the time when its sender has the answer."""
@@ -184,7 +184,7 @@ class PhoneScene(Scene):
             answers = self.sockets[writer].answers
             for sent in answers:
                 chat, _, receiver = self.unacknowledged.pop(sent["id"])
-                self.sockets[receiver].say(mark_call(chat, "delivered", sent["seq"]))
+                self.sockets[receiver].say({"op": "mark", "chat": chat, "delivered": sent["seq"]})
                 self.after_pause(receiver, mark_call(chat, "read", sent["seq"]))
             answers.clear()
 
@@ -273,7 +273,3 @@ class PhoneScene(Scene):
             with self.fork() as scene:
                 runs[name] = scene.run(others[:count], name)
         return runs | {last: notified}
-
-
-def typing(chat: str, **fields: bool) -> JSON:
-    return {"op": "typing", "chat": chat, **fields}

@@ -149,7 +149,7 @@ final class Model implements Transport {
         'hello' when isRevoked || frame['token'] != token => error('unauthenticated'),
         'hello' => {'op': 'welcome', 'time': now(), 'heartbeat_ms': 30000, 'others': others},
         'ping' => {'op': 'pong', 'time': now()},
-        'typing' || 'signal' => null,
+        'typing' || 'signal' || 'mark' => null,
         'sync' => {
             'chats': [_row, ...otherRows],
             'cursor': '$life',

@@ -599,6 +599,27 @@ Future<void> main() => runTests({
         await pass(1);
         expect([s.client.chats[chat]?.unread, s.model.read], [0, seq]);
       }),
+      'a delivery is a frame, which the next session repeats as a call': scene((s) async {
+        await pass(1);
+        s.model.received.clear();
+        final seq = s.model.post('news');
+        await pass(1);
+        s.goOffline();
+        await pass(1);
+        await s.goOnline();
+        await pass(1);
+        final marks = [
+          for (final frame in s.model.received)
+            if (frame['op'] == 'mark')
+              ['frame', frame['delivered']]
+            else if (frame['path'] == '/v1/chats/$chat/marks')
+              ['call', (frame['body'] as Json)['delivered']],
+        ];
+        expect(marks, [
+          ['frame', seq],
+          ['call', seq]
+        ]);
+      }),
       'a mark that was made offline arrives after a restart': scene((s) async {
         final seq = s.model.post('news');
         await pass(1);

@@ -645,6 +645,19 @@ check("fifty streamed answers at once add fifty entries", async () => {
   assert.deepEqual([timeline.partial, refusals], [[], []]);
 });
 
+check("a message ends typing without a frame, and an emptied input with one", async () => {
+  const { anna, ben, chat } = await pair();
+  const states = [];
+  ben.on("frame", (frame) => frame.op === "typing" && states.push(frame.on));
+  const showsAnna = (isShown) =>
+    next(ben, "typing", () => ben.typing.users(chat).includes(anna.user) === isShown);
+  for (const end of [() => anna.send(chat, "done"), () => anna.typing.stop(chat)]) {
+    await Promise.all([showsAnna(true), anna.typing.start(chat)]);
+    await Promise.all([showsAnna(false), end()]);
+  }
+  assert.deepEqual(states, [true, true, false]);
+});
+
 check("a streamed answer in a thread begins as typing, and a reader stops it", async () => {
   const { anna, bot, chat } = await chatWithBot();
   const { seq: thread } = await anna.sendConfirmed(chat, "Trip");

@@ -24,7 +24,7 @@ class Timeline(unittest.TestCase):
     def test_signals_stay_fresh_and_a_burst_stays_whole(self):
         self.run_script("signals.mjs")
 
-    def test_deliveries_in_groups_go_as_frames_and_are_repeated(self):
+    def test_deliveries_go_as_frames_and_are_repeated(self):
         self.run_script("marks.mjs")
 
     def test_withheld_profiles_stay_and_are_asked_for_at_a_sign_of_life(self):

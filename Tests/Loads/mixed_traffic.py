@@ -207,7 +207,6 @@ class Traffic:
         self.loop.call_later(TYPING_SECONDS, self.end_typing, chat, sender)
 
     def end_typing(self, chat: Chat, sender: Session) -> None:
-        sender.send(op="typing", chat=chat.id, on=False)
         self.send(chat, sender, self.text(12))
 
     def send_to_group(self, number: int) -> None:
@@ -274,13 +273,11 @@ class Traffic:
                 session.welcome.set()
 
     def mark_delivered(self, session: Session, chat: Chat, seq: int, sent: float) -> None:
-        """The JavaScript library uses the frame only for this mark, and only in group chats."""
+        """The JavaScript library uses the frame only for this mark."""
         chat.head = max(chat.head, seq)
-        if chat.kind == "group":
-            session.send(op="mark", chat=chat.id, delivered=seq)
-        else:
+        if chat.kind != "group":
             self.waits.expect(("delivered", chat.id, session.user, seq), "delivered", sent)
-            self.mark_by_call(session, chat, {"delivered": seq})
+        session.send(op="mark", chat=chat.id, delivered=seq)
         delay = READING_SECONDS * random.uniform(0.5, 1.5)
         self.loop.call_later(delay, self.mark_read, session, chat, seq)
 

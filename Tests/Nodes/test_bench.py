@@ -20,7 +20,9 @@ class Messenger(unittest.TestCase):
             self.assertEqual([figures[name] for name in ["ops_s", "lost", "doubled"]], [20, 0, 0])
             # An acknowledgement and two entries, and then typing and receipts.
             self.assertGreater(figures["message_frames"], 4)
-            self.assertGreater(figures["message_calls"], 1)
+            # Only the read mark is a call, and one can cover several messages.
+            self.assertGreater(figures["message_calls"], 0.5)
+            self.assertLessEqual(figures["message_calls"], 1)
             for name in ["message_cpu_us", "first_thread_pct", "p50_us", "receipt_p50_us"]:
                 self.assertGreater(figures[name], 0)
 

@@ -99,13 +99,18 @@ class Delivery(Check):
             return self.mara.call("GET", f"/v1/chats/{chat}/receipts")["receipts"][0]["delivered"]
 
         seqs = {chat: self.mara.send(chat, "Hello") for chat in (group, self.chat)}
-        # The direct chat's mark is a call, and the library sends it after the group's frame.
-        wait_for(lambda: delivered(self.chat), seqs[self.chat])
-        self.assertEqual(lost[-1:], [{"op": "mark", "chat": group, "delivered": seqs[group]}])
-        self.assertLess(delivered(group), seqs[group])
+        marks = [{"op": "mark", "chat": chat, "delivered": seq} for chat, seq in seqs.items()]
+
+        def are_lost():
+            tab.next_frame()
+            return all(mark in lost for mark in marks)
+
+        wait_for(are_lost, True)
+        for chat, seq in seqs.items():
+            self.assertLess(delivered(chat), seq)
         frames.outgoing = lambda frame: frame
         self.cluster.cut()
-        wait_for(lambda: delivered(group), seqs[group])
+        wait_for(lambda: {chat: delivered(chat) for chat in seqs}, seqs)
 
     def test_100_messages_typed_offline_outlast_a_night_and_a_reload(self):
         device = self.new_device()

@@ -3,6 +3,7 @@
 ///
 /// Later releases may add cases, so give your `switch` a `default`.
 public enum ChatNotice: Hashable, Sendable {
+    /// Hide the indicator also when a message of this user arrives, and after 6 seconds.
     case typing(chat: ChatID, user: UserID, isOn: Bool)
     /// App-defined data from another device. The cluster does not store it.
     case signal(Signal, from: UserID, device: DeviceID)

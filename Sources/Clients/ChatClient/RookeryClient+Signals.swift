@@ -8,7 +8,7 @@ extension RookeryClient {
     public func notices() -> AsyncThrowingStream<ChatNotice, any Error> { noticeSubscribers.add() }
 
     /// Tells the chat's members whether the user is typing. Repeat it with `true` every 3 seconds
-    /// while the user types.
+    /// while the user types. A message ends the typing, so pass `false` only for an emptied input.
     public func setTyping(_ isOn: Bool, in chat: ChatID) throws(ChatClientFailure) {
         try tell(.typing(chat: chat, isOn: isOn))
     }

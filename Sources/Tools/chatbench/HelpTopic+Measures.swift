@@ -100,9 +100,9 @@ extension HelpTopic {
 
         Each user has one socket and one chat. Random users write at random times, however fast the
         servers answer, and every other member must get each message once. With typing, a sender
-        types for a second first, and then says that it has stopped. With receipts, a receiver marks
-        a message as delivered at once, and as read 0.5 to 1.5 s later. Users do not move to their
-        home nodes, so the cluster needs gateway.goawayPerSecondMaximum: 0. The cases are:
+        types for a second first. With receipts, a receiver marks a message as delivered at once,
+        and as read 0.5 to 1.5 s later. Users do not move to their home nodes, so the cluster needs
+        gateway.goawayPerSecondMaximum: 0. The cases are:
 
         \(MessengerSettings.cases.map(line).joined(separator: "\n"))
 
@@ -117,7 +117,7 @@ extension HelpTopic {
                                they ask for summaries, as in the cases with receipts
           --marks HOW          frames: each mark is a frame; calls: each is a call on the socket;
                                library, the default: as the JavaScript library does, which takes
-                               the frame only for "delivered" in groups
+                               the frame only for "delivered"
           --tls                sockets use TLS. The configuration needs a section tls that
                                requires it neither on the client port nor on the admin port
           --seconds S          length of the measured load (10)

@@ -26,7 +26,7 @@ OPEN_STREAM = (
 AUTHENTICATE = b"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>%s</auth>"
 BIND = b"<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>"
 MESSAGE = b"<message to='u%d@localhost' type='chat'>%s</message>"
-# A text also ends its sender's typing, for which Rookery's clients need a frame of their own.
+# A text also ends its sender's typing, as with Rookery.
 TEXT = b"<body>%s</body><active xmlns='http://jabber.org/protocol/chatstates'/>"
 ELEMENTS = {
     TYPING: b"<composing xmlns='http://jabber.org/protocol/chatstates'/>",

@@ -232,7 +232,7 @@ class Client {
    *     and `type` and `data` for an application's own content.
    */
   send(chat, text, fields = {}) {
-    this.typing.stop(chat);
+    this.#context.events.emit("sending", chat);
     return this.outbox.add(chat, { ...fields, text });
   }
 
@@ -247,7 +247,7 @@ class Client {
       const message = `files must be an array of up to ${MESSAGE_FILES_MAXIMUM} files`;
       throw new RookeryError({ code: "invalid_field", field: "files", retry: "no", message });
     }
-    this.typing.stop(chat);
+    this.#context.events.emit("sending", chat);
     return this.outbox.add(chat, { ...fields, text }, undefined, files);
   }
 
@@ -271,7 +271,8 @@ class Client {
   async answerOnce(message, text, { part = 0, ...fields } = {}) {
     const [{ chat }, { link }, client_id] = [message, this.#context, answerID(message, part)];
     const content = { thread: message.thread, ...fields };
-    this.typing.stop(chat);
+    if (isStreamed(text)) this.typing.stop(chat);
+    else this.#context.events.emit("sending", chat);
     const store = async (whole) => {
       const queued = await this.outbox.add(chat, { ...content, text: whole }, client_id);
       return confirmation(this.#context, this.outbox, queued);

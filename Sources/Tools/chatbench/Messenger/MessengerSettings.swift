@@ -14,7 +14,7 @@ public struct MessengerSettings: Hashable, Sendable {
 
     /// How receivers send their marks.
     public enum Marks: String, Hashable, Sendable {
-        /// As the JavaScript library does: `delivered` in a group chat by frame, all else by call.
+        /// As the JavaScript library does: `delivered` by frame, and `read` by call.
         case library
         /// Each mark is a `mark` frame.
         case frames
@@ -84,8 +84,6 @@ public struct MessengerSettings: Hashable, Sendable {
         changed[keyPath: setting] = value
         return changed
     }
-
-    var marksDeliveredByFrame: Bool { marks == .frames || marks == .library && members > 2 }
 
     func messagesCount(inSeconds seconds: Int) -> Int {
         Int((rate * Double(seconds)).rounded(.up))

@@ -138,7 +138,6 @@ struct MessengerUsers: ~Copyable {
         switch step {
         case .type(let user, _): write(.typing(chat: chat(of: user), isOn: true), by: user)
         case .send(let user, _):
-            if settings.hasTyping { write(.typing(chat: chat(of: user), isOn: false), by: user) }
             load.sendNext(on: load.connections[user], at: due)
             load.flush(load.connections[user])
             // Another member of the chat may still have to read an earlier message. That member
@@ -158,7 +157,7 @@ struct MessengerUsers: ~Copyable {
     private mutating func mark(_ position: Position, by user: Int) {
         let (chat, head) = (chat(of: user), users[user].head)
         switch position {
-        case .delivered where settings.marksDeliveredByFrame:
+        case .delivered where settings.marks != .calls:
             write(.mark(MarkFrame(chat: chat, delivered: SequenceNumber(head))), by: user)
         case .read where settings.marks == .frames:
             write(.mark(MarkFrame(chat: chat, read: SequenceNumber(head))), by: user)

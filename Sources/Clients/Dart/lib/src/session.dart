@@ -40,6 +40,9 @@ final class Session {
   /// Whether the session has ended.
   bool isClosed = false;
 
+  /// Whether the session is open, and no frame waits for the rate limit.
+  bool get isClear => !isClosed && _waiting.isEmpty;
+
   /// Connects, and completes with the `welcome` frame.
   Future<Json> open(Transport transport, Json hello) async {
     final answer = _answers[1] = Completer();

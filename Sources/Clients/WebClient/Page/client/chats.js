@@ -291,8 +291,7 @@ export class Chats {
     const isKnownChange = isChange(frame) || frame.kind === "pin";
     if (isKnownChange && !isUnreadableEdit(frame)) events.emit("change", frame);
     if (frame.kind !== "message") return;
-    const { kind } = this.get(frame.chat) ?? {};
-    if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq, kind);
+    if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq);
     events.emit("message", frame);
   }
 

@@ -11,16 +11,16 @@ const REPEATED_MARKS_MAXIMUM = 12;
  * A read position belongs to a place: "17" is all of chat 17, "17/0" its main column, and "17/3041"
  * one of its threads.
  *
- * All members of a group chat mark each message as delivered, and nobody waits for the answers. So
- * these marks go as frames, which cost the cluster less than calls. Nothing confirms a frame, so
- * each new session repeats the newest ones.
+ * Each recipient marks each message as delivered, and nobody waits for the answers. So these marks
+ * go as frames, which cost the cluster less than calls. Nothing confirms a frame, so each new
+ * session repeats the newest ones.
  */
 export class Marks {
   /** Place to `seq`. */
   read = new Map();
   /** The highest marks of this client, also those that the cluster has confirmed. */
   #highest = new Map();
-  /** Each chat has a `{seq, kind}` here until its mark is sent. Only the kind `group` matters. */
+  /** Chat to `seq`, until the mark is sent. */
   #delivered = new Map();
   /** These marks went as frames. The newest comes last. */
   #framed = new Map();
@@ -53,9 +53,9 @@ export class Marks {
     return true;
   }
 
-  markDelivered(chat, seq, kind) {
+  markDelivered(chat, seq) {
     if (!this.#context.link.isHolder) return;
-    this.#delivered.set(chat, { seq, kind });
+    this.#delivered.set(chat, seq);
     this.#flushSoon();
   }
 
@@ -71,10 +71,10 @@ export class Marks {
     const delivered = this.#delivered.get(place) ?? this.#framed.get(place);
     // A newer frame may have displaced this repeat.
     if (!read && !delivered) return;
-    if (!read && delivered.kind === "group" && this.#context.link.hasSocket) {
+    if (!read && this.#context.link.hasSocket) {
       this.#sendFrame(place, delivered);
     } else {
-      await this.#call(place, { read, delivered: delivered?.seq });
+      await this.#call(place, { read, delivered });
       this.#framed.delete(place);
     }
     this.#repeats.delete(place);
@@ -83,7 +83,7 @@ export class Marks {
   }
 
   #sendFrame(chat, delivered) {
-    this.#context.link.notify({ op: "mark", chat, delivered: delivered.seq });
+    this.#context.link.notify({ op: "mark", chat, delivered });
     this.#framed.delete(chat);
     this.#framed.set(chat, delivered);
     if (this.#framed.size <= REPEATED_MARKS_MAXIMUM) return;

@@ -18,6 +18,8 @@ export class Typing {
     events.onFrame("typing", update);
     events.on("bot typing", update);
     events.onFrame("entry", ({ chat, from }) => this.#remove({ chat, user: from }));
+    // A message ends its sender's typing, so that needs no frame.
+    events.on("sending", (chat) => this.#announcedAt.delete(chat));
     events.on("status", () => this.#typists.forEach((typist) => this.#remove(typist)));
   }
 
@@ -40,6 +42,7 @@ export class Typing {
     this.#announce(chat);
   }
 
+  /** Call it when the input is emptied. Sending a message needs no such call. */
   stop(chat) {
     if (this.#announcedAt.delete(chat)) this.#announce(chat);
   }
