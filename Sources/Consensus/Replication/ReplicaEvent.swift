@@ -12,7 +12,7 @@ public enum ReplicaEvent: Sendable {
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
     /// An iteration of the node's event loop has ended. Requests that are marked as deferrable may
-    /// wait for up to `deferral`, to share a batch with later ones. `deferral` must be positive.
+    /// wait for up to `deferral`, to share a batch with later ones. With zero, nothing waits.
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)

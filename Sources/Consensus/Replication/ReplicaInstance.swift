@@ -206,6 +206,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         guard !queuedQueries.isEmpty else { return }
         if isDeferringReads, now < readDeferralEnd, raft.role == .leader { return }
         askQueued(at: now, into: &directives)
+        guard deferral > .zero else {
+            isDeferringReads = false
+            return
+        }
         // End the deferral at a multiple of the interval. All groups of the node do so, and their
         // heartbeats then share network frames.
         let interval = deferral.nanoseconds

@@ -40,8 +40,12 @@ package struct PeerLinks: Sendable {
     /// 0.75 ms times the number of nodes. So such messages cause at most 1,333 frames a second with
     /// up to 200 nodes. The wait stops growing there, at 150 ms, because a node that subscribes to
     /// a group's entries waits only 300 ms for the leader's answer.
+    ///
+    /// A small cluster defers nothing. It has few links, so waiting would save few frames, and a
+    /// delivery receipt would wait six times.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
-        .microseconds(750 * min(max(nodes.count, 1), 200))
+        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
+        return .microseconds(750 * min(nodes.count, 200))
     }
 
     /// How long deferrable work waits at most for other work to join it: appends, the
@@ -52,10 +56,7 @@ package struct PeerLinks: Sendable {
     /// The total time for which a query of a chat list or a notification can be deferred: for its
     /// frame, its read confirmation and the frame of its answer. Zero in a small cluster, which
     /// does not defer them.
-    var queryDeferral: Duration {
-        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
-        return outgoing.deferralMaximum * 2 + deferral
-    }
+    var queryDeferral: Duration { outgoing.deferralMaximum * 2 + deferral }
 
     package var hasDirectives: Bool { !directives.isEmpty }
     package mutating func takeDirectives() -> [PeeringDirective] { directives.take() }

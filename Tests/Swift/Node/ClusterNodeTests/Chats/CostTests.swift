@@ -47,7 +47,7 @@ struct CostTests {
         cluster.pass(step)
     }
 
-    @Test("at 300 a second, typing and receipts share some syncs and frames", .needsOptimizer)
+    @Test("at 300 a second, marks share syncs and frames", .needsOptimizer)
     mutating func busy() throws {
         var random = SeededRandom(seed: 1)
         for _ in 0..<300 {
@@ -57,7 +57,7 @@ struct CostTests {
         // Without sharing, three commits on three nodes would take nine syncs.
         #expect(Double(counts.syncs) / 300 <= 8, "\(counts)")
         // A typing event takes two linearizable reads, and each batch of delivery or read receipts
-        // takes one. The reads share their rounds of confirmations.
+        // takes one.
         #expect(Double(counts.peerWrites) / 300 <= 30, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
         #expect(Double(counts.turns) / 300 <= 42, "\(counts)")

@@ -36,7 +36,9 @@ struct PeerLinksTests {
         /// How many sections each node received, by frame.
         var received: [[Int]] = [[], []]
 
-        init(frameBytesMaximum: Int = 1 << 20) {
+        /// - Parameter clusterSize: decides the deferral. The further nodes are never dialled.
+        init(frameBytesMaximum: Int = 1 << 20, clusterSize: UInt16 = 2) {
+            let all: [NodeID] = (1...clusterSize).map { NodeID($0) }
             let nodes = [NodeID(1), NodeID(2)]
             links = nodes.map { node in
                 let identity = PeeringIdentity(
@@ -45,7 +47,7 @@ struct PeerLinksTests {
                     PeeringInstance(
                         identity: identity, peers: nodes, settings: PeeringSettings(),
                         random: SeededRandom(seed: UInt64(node.rawValue)), at: now.monotonic),
-                    own: node, nodes: nodes, frameBytesMaximum: frameBytesMaximum)
+                    own: node, nodes: all, frameBytesMaximum: frameBytesMaximum)
             }
         }
 
@@ -105,7 +107,7 @@ struct PeerLinksTests {
 
     @Test("deferrable sections leave at once on an idle link, and else with the next frame")
     func deferral() {
-        var pair = Pair()
+        var pair = Pair(clusterSize: 6)
         pair.connect()
         func send(isDeferrable: Bool, after microseconds: Int) {
             let section = PeerSection(
@@ -124,12 +126,25 @@ struct PeerLinksTests {
         #expect(pair.received[1] == [1])
         send(isDeferrable: false, after: 10)
         send(isDeferrable: true, after: 11)
-        // Two nodes defer for 1.5 ms.
-        #expect(pair.links[0].nextDeadline == Self.now.monotonic + .microseconds(1_510))
-        flush(after: 1_509)
+        // Six nodes defer for 4.5 ms.
+        #expect(pair.links[0].nextDeadline == Self.now.monotonic + .microseconds(4_510))
+        flush(after: 4_509)
         #expect(pair.received[1] == [1, 3])
-        flush(after: 1_510)
+        flush(after: 4_510)
         #expect(pair.received[1] == [1, 3, 1])
+    }
+
+    @Test("a cluster of five nodes defers no section")
+    func smallCluster() {
+        var pair = Pair(clusterSize: 5)
+        pair.connect()
+        let section = PeerSection(kind: .reply, group: Self.group, body: "x", isDeferrable: true)
+        for _ in 0..<3 {
+            pair.links[0].send(section, to: NodeID(2), over: .bulk)
+            pair.links[0].flush(durableFrame: 0, at: Self.now)
+            pair.settle()
+        }
+        #expect(pair.received[1] == [1, 1, 1])
     }
 
     @Test("sections that would make a frame too large are spread over several")
