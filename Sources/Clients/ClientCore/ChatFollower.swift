@@ -7,6 +7,15 @@ import ChatWire
 /// An entry that is not the next one reveals a gap, which the client fills by fetching pages of the
 /// chat's log. Up to 64 later entries of a chat wait here in the meantime. The others are dropped,
 /// and come with a later page.
+///
+/// A cluster that was restored from a backup has lost its newest entries, and gives their numbers
+/// to new ones. Suppose that the client has reported a chat up to entry 50, and the backup ends at
+/// 47. The client must not drop the new 48 as a duplicate. So in a new session, a chat reports
+/// nothing until its position is confirmed. The list of chats usually confirms all positions at
+/// once. If it comes with `reset`, `RestoreSearch` moves each position back to the last entry that
+/// has survived, here to 47. One unavailable message group can delay the list, so a chat that gets
+/// an entry first does not wait for it: it fetches its last reported entry, and compares the
+/// digest.
 struct ChatFollower: Sendable {
     struct Position: Sendable {
         /// The last reported entry.

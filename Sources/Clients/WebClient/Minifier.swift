@@ -3,6 +3,10 @@ public import Base
 /// Makes scripts and style sheets smaller without changing what they do.
 ///
 /// A node runs it at each start, also in a debug build. It works on bytes to be fast there too.
+///
+/// It reads tokens and does not parse. It tells a division from a regular expression by the spaces
+/// around the slash, so `Tests/Web/test_minifying.py` checks that each served script has the syntax
+/// tree of its source. To debug with readable code, run `scripts/test web --sources`.
 public enum Minifier {
     /// Removes comments and needless white space, and shortens private class members (`#name`).
     ///
