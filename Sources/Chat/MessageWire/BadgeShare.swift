@@ -3,6 +3,13 @@ public import Base
 /// What one message group has counted for a user's badge, the unread total on the app's icon. The
 /// group's leader remembers this, so that it can push a corrected badge when one of the counted
 /// chats changes.
+///
+/// The total in a silent event can itself count a message that has just come, and reading that
+/// message then causes another event. This ends with the first event that finds the chat read.
+///
+/// A `BadgeShare` also names the chats and the blocked authors that the total has left out, so that
+/// deleting their messages wakes no phone. The user's present settings cannot decide that: a badge
+/// may still count a message that was deleted just before its author was blocked.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
     /// The chats that the group's leader has counted for the total.

@@ -6,6 +6,9 @@ import MembershipWire
 /// A service refuses a token that does not fit the node's settings. Either may be wrong, so the
 /// token stays. One refused device may be a developer's build, but several in a row point to a
 /// wrong setting or an outage, and are a problem for operators.
+///
+/// A misconfigured push service can still deliver to a developer's phone. So each delivery allows
+/// only one removal of a dead token on its route.
 struct FailingDevices: Sendable {
     /// How long the service is not asked again about a token that it has refused. Apple disconnects
     /// senders that cause many errors.

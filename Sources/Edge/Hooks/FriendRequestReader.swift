@@ -14,6 +14,12 @@ import PushWire
 ///
 /// The friend requests wait in this node's memory. Each look-up is routed to the group that has its
 /// user by then, so the reader goes on when a group gets another leader or is split.
+///
+/// Replicated positions for friend requests would need a new table and command in the membership
+/// groups. Instead, the leader keeps the request in memory until it is sent, even if it loses the
+/// leadership meanwhile. The other replicas keep it for 10 seconds, in case they become leader.
+/// Whether a request may notify at all is decided in the replicated account, so that rule survives
+/// any restart.
 struct FriendRequestReader: HookReader {
     /// The work on one friend request.
     private struct Job: Sendable {

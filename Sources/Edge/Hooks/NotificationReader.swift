@@ -14,6 +14,16 @@ import MessageWire
 ///
 /// The reader handles members in *batches*. A batch makes its events in several queries, one of
 /// which asks for the totals.
+///
+/// Imports, server keys and repairs write joins too, and these must not notify. Only the
+/// recipient's account knows that another user has added the recipient. If that user is a friend,
+/// the account remembers the friend for a day. Otherwise it has the chat request. The reader asks
+/// the account, so neither entries nor rows need a field for this.
+///
+/// If the account is in another membership group than the chat, a cross-partition command tells it
+/// of the addition. The reader asks the account 2 s after the join. If the command takes longer,
+/// the join causes no notification. The reader does not remember that, and a chat request notifies
+/// only once, so its first message causes none either.
 struct NotificationReader: HookReader {
     private struct RunningBatch: Sendable {
         var batch: NotificationBatch

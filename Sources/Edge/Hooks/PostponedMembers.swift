@@ -12,6 +12,18 @@ import Settings
 /// handled the entries. The position stays before the postponed messages, so that a new leader
 /// finds them too. This type remembers up to which entry the other members have been handled, so
 /// that they are not notified again. A *span* is a range of a chat's entries.
+///
+/// The retry for failed devices cannot serve for this: it starts again from the old position with
+/// each new entry, and in a busy chat that position would never move.
+///
+/// A new leader lacks that memory, and would notify the other members again. So after a chat with
+/// postponed members has notified somebody, the reader stores a `Postponement` in the group, which
+/// then leaves the members who are done out of its answers. Delivery depends only on the position:
+/// a `Postponement` that is lost or late causes a duplicate notification at worst.
+///
+/// All members of a chat share one timer, since a check that comes early only renews a wait. But
+/// each member has their own position and their own ten minutes, so a member who never reads causes
+/// no notification for another.
 struct PostponedMembers: Sendable {
     /// The postponement of one member's notification.
     struct Wait: Sendable {

@@ -8,6 +8,10 @@ import Settings
 /// A hook that was taken down may answer 410 to everything, and that must not remove all tokens. So
 /// a token is dead only if the hook refuses it, then accepts some request, and then refuses the
 /// token again. Each of these requests must be sent after the answer to the one before.
+///
+/// A quiet hook may have no other request to accept, and would be reported as failing because of
+/// one dead token. So the node sends it an empty request. The body of a 410 is not read, since a
+/// proxy may echo the request in it.
 package struct RefusedHookTokens: Sendable {
     private struct Refusal: Sendable {
         /// The refused token. The device may register another one later.

@@ -2,6 +2,10 @@ public import Base
 import ChatTypes
 public import Settings
 
+/// An app can ask for `data` alone, which Google does not collapse. The price is Google's limit of
+/// 100 other messages for a device that is off. `data_only` is not the default, because an app must
+/// then show its notifications itself. A `data_only` message has no section for iOS: the texts
+/// would be in it twice, and exceed the size limit.
 extension PushPost {
     /// The request to FCM (Firebase Cloud Messaging) for a push notification to an app on Android
     /// or iOS.

@@ -1,6 +1,9 @@
 public import Base
 public import Settings
 
+/// The services take 4,096 bytes, but Mozilla promises only 2,744 for Firefox on Android, which
+/// wraps a push once more. A subscription does not reveal the system, so all of Web Push keeps to
+/// the lower limit.
 extension PushPost {
     /// The Web Push request that delivers a notification to a browser.
     ///

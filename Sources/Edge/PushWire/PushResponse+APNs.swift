@@ -1,6 +1,12 @@
 import Base
 
 /// Interprets the error responses of APNs, Apple's push service.
+///
+/// - `TooManyProviderTokenUpdates` is a limit on the provider token, so the node keeps that token
+///   and waits at least 60 s.
+/// - A refused topic fails the service, because the topic is a setting and has a route of its own.
+/// - A 5xx fails only the notice. Apple's wait of 15 minutes is for that payload, and one server
+///   that shuts down must not silence a phone for so long.
 extension PushResponse {
     /// The known values of `reason`. Only these are logged, since other text might quote a token.
     private static let apnsReasons: Set<String> = [

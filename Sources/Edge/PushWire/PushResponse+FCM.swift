@@ -9,6 +9,9 @@ public struct FCMAccessToken: Hashable, Sendable {
 /// Interprets the responses of FCM, Google's push service, and of Google's server for access
 /// tokens. Only the error codes that are listed here are logged, since other text might quote a
 /// token.
+///
+/// `THIRD_PARTY_AUTH_ERROR` only rejects the notice: it means that the project has no key for
+/// iPhones.
 extension PushResponse {
     /// Google asks senders to wait at least this long before any retry.
     static let fcmWaitMinimum = Duration.seconds(10)

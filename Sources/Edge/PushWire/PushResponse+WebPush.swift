@@ -1,6 +1,9 @@
 import Base
 
 /// Interprets the error responses of the browsers' push services.
+///
+/// A 400, 401 or 403 only rejects the notice, because one subscription that was made with another
+/// key can cause it.
 extension PushResponse {
     /// The reasons with which Apple refuses the node's own VAPID token, whatever the subscription
     /// is.

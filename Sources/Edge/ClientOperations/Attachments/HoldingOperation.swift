@@ -9,6 +9,9 @@ public import MessageWire
 /// while the call is undecided. When the operation ends, this wrapper tells the gateway to settle
 /// the holds: to turn them into permanent references (claims), or to withdraw them if the call was
 /// refused.
+///
+/// Taking the holds needs time, so later requests of the same socket wait for a message with
+/// attachments, and cannot overtake it.
 struct HoldingOperation: RunningOperation {
     private var operation: any RunningOperation
     private var holds: [AttachmentHold]

@@ -8,6 +8,12 @@ public import MessageWire
 /// The user's account stores the point at which the chat was archived, but a new message does not
 /// change the account. Only the chat's row in the chat list shows that message, so the gateway
 /// compares the two.
+///
+/// Chat lists and unread totals compare them when they are read, so a send writes nothing more. The
+/// stored time is that of the chat's newest entry and not that of a clock, because the clocks of
+/// two groups may differ. Only if the chat's group is unavailable does the node use its own time.
+/// Entries can share a time, so the entry's `seq` is stored too, and a later message of the same
+/// time also brings the chat back.
 extension ChatSettings {
     /// If activity in the chat has brought it back from the user's archive, returns the point of
     /// that activity: the row's time of last activity (`active`), and the `seq` of the message that

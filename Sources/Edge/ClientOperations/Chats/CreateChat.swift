@@ -9,6 +9,9 @@ import MessageWire
 /// Creates a chat, or returns the one that exists. Once there is a chat the call succeeds: a later
 /// step that fails only adds to the answer's `ignored`, the list of requested fields that have not
 /// taken effect.
+///
+/// The settings of a new group chat are part of the command that creates it, so no member can post
+/// before `post: "admins"` holds.
 struct CreateChat: Operation {
     private enum Stage: Sendable {
         case creating

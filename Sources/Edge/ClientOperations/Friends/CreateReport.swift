@@ -8,6 +8,10 @@ import MessageWire
 
 /// Reports a user or a message to the moderators. A report of a message stores a copy of it. The
 /// answer never has the copy, because it can contain text that the reporter may not read.
+///
+/// The copy shows the message as the reporter sees it at that moment. If it copied edited or
+/// deleted texts, any member could keep these from being purged by reporting them. The exception is
+/// a chat request that the reporter has not accepted: see `ReportReading` in `Messages`.
 struct CreateReport: Operation {
     static let endpoint = Endpoint(
         "POST /v1/reports", .user, onBehalf: .needs(.write), audit: .never)

@@ -12,6 +12,10 @@ import MessageWire
 /// that is not end-to-end encrypted. For such a key, this operation reads the chat's kind and then
 /// its members, who are the recipients. In all other cases it passes `recipients: nil`, and the
 /// gateway finds them.
+///
+/// The sender's node asks the chat's group for the recipients and the membership group for blocks,
+/// and sends the frame to the nodes on which they have a socket. That takes two ordinary queries,
+/// and no node keeps lists of members or blocks for it.
 struct PostSignal: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write), audit: .never)

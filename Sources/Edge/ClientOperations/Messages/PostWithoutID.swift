@@ -6,6 +6,9 @@ import MessageWire
 /// Gives a post over HTTP the `client_id` that it lacks: a random one, or one that is derived from
 /// its `Idempotency-Key`. The chat then detects a retry by that id as usual, so no table of
 /// idempotency keys is needed.
+///
+/// To detect a retry across the daily change of a derived id, `Messages` also looks for the ids of
+/// the neighbouring days.
 struct PostWithoutID: RunningOperation {
     private var post: Post
     private let now: WallTime

@@ -6,6 +6,12 @@ import MembershipWire
 /// What the caller may do if it is a server key. A key has rights such as `read`, `write`,
 /// `members` and `users`. The right `chats` extends the first three to chats of which the key is no
 /// member. If `serverKey?.bot == user`, the key acts as its own bot, and not on behalf of a user.
+///
+/// The replica groups do not know a key's rights, so the operation checks `managesChats(with:)` and
+/// sets a flag in its requests: through `ChatReader`, `groupCommand`, or the `key` of a post.
+/// Without the flag, the groups treat the key as its bot, so a new operation grants no right by
+/// accident. The list of invites needs `members` and not `read`, because a code lets its holder
+/// join and write.
 extension OperationRequest {
     /// Whether a server key makes the call: over HTTP, or in its session.
     var isFromKey: Bool { serverKey != nil || identity.ownKey != nil }

@@ -13,6 +13,16 @@ import MessageWire
 /// only the message group sees the message, so somebody must compare the two before open sessions
 /// can be told. This type watches the frames that are pushed to a user, and starts a review when
 /// one may have brought a chat back. A needless review changes nothing.
+///
+/// The first node that sees a return stores it in the account. The membership group then sends the
+/// usual `settings` frame, so no library needs to know the rule, and a later block or muting does
+/// not archive the chat again. The command carries `active`, and ends only an archiving that is
+/// older. So it does no harm if it arrives twice or late. If it is lost, the next node that sees
+/// the return sends it again.
+///
+/// `ArchiveWatch` learns a user's archived chats from the first list that the node serves after
+/// `hello`. Only for a session without such a list does it read the account, once, after the first
+/// message. It keeps nothing for users who turn out to have no such chat.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
         /// For each chat that is archived until a message, the time until which the user has muted

@@ -19,6 +19,13 @@ import Settings
 /// has a queue for each chat. The posts in a queue take their steps concurrently, but only the
 /// first may be proposed. A post that needs no check, such as a reaction, also waits in the queue
 /// if there is one, and begins with `preparing`.
+///
+/// The gateway asks the app, and the leader does not. So no replica group waits for the app, and a
+/// refused text enters no log. The limits on running checks count only requests to the app, so a
+/// group without a quorum cannot use up the capacity of other chats.
+///
+/// If the app's replacement of a text is too long, that counts as a refusal. With `onFailure:
+/// accept`, a failure would publish the text that the app wanted to remove.
 struct MessageChecks: Sendable {
     /// Identifies a post while it is in progress.
     struct Ticket: RawRepresentable, Hashable, Sendable {

@@ -7,6 +7,9 @@ import Settings
 /// Sends codes (such as for a password reset) and security notices (such as of a new log-in) to
 /// users. It gives them to the operator's webhooks (hooks) and to the mail server, within rate
 /// limits.
+///
+/// Domains are converted to Punycode only for sending and for the rate limits. Stored addresses
+/// stay as they were entered, because state machines must not depend on the version of Unicode.
 struct NoticeSender: Sendable {
     enum Directive: Sendable {
         /// Send the notice to its hook or to the mail server, and then call `ended` once.

@@ -17,6 +17,8 @@ import MembershipWire
 /// This type also remembers which nodes wait for a user's answer to a WebSocket ping. Such a ping
 /// is a *probe*: it tests whether the user is still at the device, which decides whether the
 /// user gets a push notification.
+///
+/// The user's home node stores "last seen", since the node with the socket may be dead.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()
     private var watches = PresenceWatches()

@@ -12,6 +12,9 @@ import MessageWire
 ///
 /// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the
 /// queue, so it delays other chats by one batch at most.
+///
+/// A chat request can withhold a delivery receipt and allow a read receipt, so the query asks twice
+/// about a mark that moves both positions.
 struct ReceiptQueue: Sendable {
     /// A large chat has two keys: one for each member's receipts, and one for its *summary*, which
     /// tells only the highest positions.

@@ -3,6 +3,10 @@ import Settings
 
 /// Clients to send to their home nodes. They leave one after the other, so that they do not
 /// overload a node when many of them move.
+///
+/// The client stays while this node has no link to its home. A client that stays keeps its socket,
+/// and gets a further `goaway` only if its home changes. None is sent if the home has this node's
+/// own URL.
 struct RelocationQueue: Sendable {
     private var waiting: [ConnectionID] = []
     /// The index of the first client in `waiting` that is not taken yet.

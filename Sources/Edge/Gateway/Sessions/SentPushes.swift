@@ -2,6 +2,10 @@ import Base
 
 /// The last pushes (numbered frames) of a session that the client has not acknowledged. A
 /// connection that resumes the session gets them again.
+///
+/// A session whose client has gone is **suspended** for two minutes. It stays in the table, so
+/// groups go on streaming for it, but its user counts as disconnected. A `resume` that names an
+/// unknown session, or that of another device, begins a new session.
 struct SentPushes: Sendable {
     static let countMaximum = 512
     private static let bytesMaximum = 256 << 10

@@ -13,6 +13,11 @@ import Settings
 /// entry without being told. So this type asks the group which of the user's chats have changed,
 /// and pushes a `gap` frame for each, which makes the client fetch the entries. An entry that
 /// arrives before the answer gets a `gap` in front of it.
+///
+/// A group without a quorum is asked again every second, and delays no other group.
+///
+/// If a membership group no longer knows what a user has missed, that user's sockets are closed,
+/// and the next `sync` starts from the beginning.
 struct StreamGaps: Sendable {
     /// A request for what a user has missed of a group. Pass its answer to `answered`.
     struct Question: Sendable {
