@@ -483,7 +483,7 @@ func tests(_ module: Module) -> Target {
         swiftSettings: common + unoptimized + withoutLineTables)
 }
 
-/// Has the linker put the node's hot functions side by side; see CodeLayout.md in `chatnode.docc`.
+/// Has the linker put the node's hot functions side by side; see `CodeLayout.swift`.
 /// scripts/package repeats these flags. Without `--no-export-dynamic`, unused code would stay.
 func codeLayout(of module: Module) -> [Target] {
     guard module.name == "chatnode" else { return [] }

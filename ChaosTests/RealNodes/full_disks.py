@@ -1,6 +1,9 @@
 """Three nodes on small disks that fill to the brim. It mounts tmpfs, so run it as root.
 
 usage: python3 ChaosTests/RealNodes/full_disks.py
+
+Reads must go on, writes must get 503 with `Retry-After`, nodes must start again, and writes must
+return with space.
 """
 
 import errno

@@ -7,6 +7,10 @@ stored state, and memory that grows on one is a leak. In the end both stop, whic
 sanitizer report what they have lost.
 
 ROOKERY_PROGRAMS names another folder of programs, such as those of `swift build --sanitize=address`.
+
+A node's memory grows at the start of a fuzzer's run without any leak: it keeps a sample of its
+metrics for each second of the last 15 minutes, and stores the inputs that are still valid. With the
+address sanitizer, use `quarantine_size_mb=16`.
 """
 
 import collections

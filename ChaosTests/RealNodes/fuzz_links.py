@@ -4,6 +4,8 @@ usage: python3 ChaosTests/RealNodes/fuzz_links.py [SECONDS [SEED]]
 
 Nodes trust their peers, so a mutation can be a valid order that ruins a group. Each cluster lasts
 for a few thousand inputs, and its nodes only have to keep running.
+
+It does not reach all kinds of sections.
 """
 
 import collections

@@ -3,6 +3,11 @@
 Clients write at the majority, and at once read at the old leader. `chaos check` judges the history.
 
 usage: python3 -B ChaosTests/RealNodes/kernel_faults.py [--programs DIR] [--faults N]
+
+It needs `ip`, `nft` and util-linux. The run fails unless the majority elects new leaders, each
+client succeeds before, during and after the fault, and `chaos check` finds the history
+linearizable. The election timeout is 1 to 2 s, so that a slow machine also reads before the old
+leader steps down.
 """
 
 import argparse

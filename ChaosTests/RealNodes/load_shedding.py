@@ -2,6 +2,8 @@
 
 It takes about two minutes, and needs two idle processors. The nodes share one. The load program
 has the other, because it must be able to offer more than they can take.
+
+The cluster must keep 0.8 of its best rate, a p99 under 1 s and its leaders, and recover within 5 s.
 """
 
 import argparse

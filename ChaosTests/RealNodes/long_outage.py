@@ -1,6 +1,8 @@
 """Uploads use up three small disks while the bucket is down. It mounts tmpfs, so run it as root.
 
 usage: python3 -B ChaosTests/RealNodes/long_outage.py
+
+The uploads must leave space for messages, and afterwards the disks must free themselves.
 """
 
 import pathlib

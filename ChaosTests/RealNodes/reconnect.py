@@ -1,6 +1,8 @@
 """Three nodes with 18,000 connected clients are killed and start again. All clients must return.
 
 It takes about a minute, and needs 19,000 file descriptors for one process.
+
+No node may be fenced again, and each group must have only one election.
 """
 
 import argparse

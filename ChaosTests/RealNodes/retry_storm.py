@@ -3,6 +3,9 @@
 They connect to the group's leader, or only to two gateways without replicas. The three voters are
 slowed alike, so that one load program stands for many, and no voter is a better leader than
 another. It takes about two minutes, and needs a C compiler.
+
+The group must acknowledge 0.7 of its best rate, keep its leaders and the order, and recover within
+10 s after the backlog.
 """
 
 import argparse

@@ -1,4 +1,18 @@
-"""The list of all checks. CI, `scripts/test` and `scripts/test --long` choose from it."""
+"""The list of all checks. CI, `scripts/test` and `scripts/test --long` choose from it.
+
+Some units cannot be divided, and take over ten minutes: `fuzz/ports`, `machines`, `swift-test`, the
+largest simulated clusters, and plans with ten minutes of faults.
+
+The commit decides which half of the node files is required, and which third of the browser checks
+and tenth of the deep seeds run. If the Swift tests are built before minute 25, they run in full at
+once, because a second run for the slow ones would repeat the others.
+
+On two virtual processors of a 2.0 GHz Xeon, CI keeps both busy, so a new check adds about half of
+its CPU time to the run. In single runs there, the builds of the release and its tests took 63 CPU
+minutes, or 2 from the cache. `--quick` took 20 with its build, the Swift tests 13, the node files
+14, the first seeds 14, a tenth of the deep seeds 9, a third of the browser checks 5, and all else
+about 8.
+"""
 
 import subprocess
 from collections.abc import Iterable, Iterator

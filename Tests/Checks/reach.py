@@ -1,6 +1,13 @@
 """Writes the page of the code that no seed reaches, for `scripts/test reach`.
 
 usage: reach.py SIMULATOR FOLDER_OF_PROFILES
+
+The page must name an existing test for each function that was never entered. Nothing checks that
+the test enters the function.
+
+The build with planted faults writes a profile only if `LLVM_PROFILE_FILE` is set. To measure seeds
+of your own choice, set it to `FOLDER/%4m.profraw` for `.build-planted/release/simulate`, and then
+run `scripts/test reach --from FOLDER`.
 """
 
 import re

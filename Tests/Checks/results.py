@@ -1,4 +1,8 @@
-"""The last results of each unit, in a table outside the repository that all checkouts share."""
+"""The last results of each unit, in a table outside the repository that all checkouts share.
+
+CI and `--long` write each unit's commit, outcome and duration to `rookery/checks.tsv` in
+`$XDG_STATE_HOME` or `~/.local/state`.
+"""
 
 import fcntl
 import hashlib

@@ -7,6 +7,14 @@ users with about 20 chats each. A group has 10 of these users, and 10 absent one
 The run fails if a result is refused or missing, or if a node writes no snapshot, no history file or
 no merged one. The first merge comes after about 100 s. The run needs a C compiler, and 10 MiB in
 TMPDIR for each second.
+
+A benchmark of one operation misses the pauses that other work causes, such as a snapshot that an
+upload makes due.
+
+The report's last row shows how late the load itself was. If that row is high, the machine was too
+busy for the other rows to count. The longest iterations are CPU time, which should stay below 8 ms.
+`rookery_longest_turn_seconds` also counts the time in which another process had the core, so the
+load preloads iterations.c.
 """
 
 import argparse

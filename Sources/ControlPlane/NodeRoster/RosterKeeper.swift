@@ -25,6 +25,9 @@ package import Settings
 ///
 /// A replica of the tree may be outdated. So no record is ever forgotten, a removed node stays
 /// `gone`, and only an up-to-date node list changes a record in other ways.
+///
+/// An empty node that is called by its own number joins through the caller as through a seed. That
+/// reuses the code for joining, so the call need not carry a node list.
 package struct RosterKeeper: Sendable {
     package enum Target: Hashable, Sendable {
         /// A seed's name, and the index of one of the addresses to which that name resolves.

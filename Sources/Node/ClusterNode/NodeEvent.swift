@@ -12,6 +12,10 @@ public import PushWire
 public import Settings
 
 /// What happened to a node, as the shell or the simulator reports it.
+///
+/// The public methods that change a node, apart from those for events and time, are no inputs.
+/// `serve` and `beginMonitoring` belong to its start, and give it the program's pages and a number
+/// from its file. `report` is an output, and only records since when each symptom has lasted.
 public enum NodeEvent: Sendable {
     case clientConnected(ConnectionID, ClientListener)
     /// A client of the coordination service. `address` looks like `127.0.0.1:36880`. Its other

@@ -6,6 +6,10 @@ import Settings
 
 /// A graceful stop: the node transfers its leaderships, asks its clients to leave, saves snapshots,
 /// closes its ZooKeeper session and records that everything is durable.
+///
+/// It keeps a snapshot of each replica that has applied much since the last one: at once, and again
+/// when the clients have left. The next start then applies only what came later. Nobody waits
+/// longer than 10 s for these snapshots.
 extension NodeInstance {
     mutating func beginStop(at moment: Moment, into directives: inout [NodeDirective]) {
         guard stopping == nil else { return }

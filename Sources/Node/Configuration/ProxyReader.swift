@@ -3,6 +3,10 @@ import Settings
 import SystemIO
 
 /// Reads the section `proxy`, which names the HTTP proxy for a node's outgoing requests.
+///
+/// The proxy is not part of `NodeSettings`, since only workers and `clusterctl` open connections.
+/// `StartFiles` adds its password for a node, and `loadProxy` for a program that needs no other
+/// secret.
 enum ProxyReader {
     private static let userBytesMaximum = 255
     private static let directMaximum = 256

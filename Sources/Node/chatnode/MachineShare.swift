@@ -6,6 +6,10 @@ public import SystemIO
 /// The whole machine's processors and memory are divided among its nodes, and the share is then
 /// capped by the limits of this process. Dividing the limits of the process would give too little
 /// if each node already has its own cgroup or its own processors.
+///
+/// The node counts its host's other nodes in the configuration files, and not in the node list,
+/// because it sizes its pools before it has read its data or reached a seed. `restoring` uses all
+/// processors, since one node often starts alone.
 public struct MachineShare: Sendable {
     /// The number of nodes on the machine, including this one.
     let nodesCount: Int

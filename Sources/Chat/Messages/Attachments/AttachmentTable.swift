@@ -6,6 +6,9 @@ internal import MessageWire
 /// An attachment lives as long as it has a claim: a reference from a place that uses it, such as a
 /// chat's messages. A hold is a temporary reference, taken while a call that wants to use the
 /// attachment is undecided. The reply `marked` means plain success.
+///
+/// An attachment's id selects a message group, the same one for all files of a user. So that group
+/// alone can check the user's quota.
 struct AttachmentTable: Sendable {
     private struct Owner: Equatable, Sendable {
         var usedBytes: UInt64 = 0

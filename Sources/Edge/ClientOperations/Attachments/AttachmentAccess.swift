@@ -10,6 +10,9 @@ import MessageWire
 /// messages, a group chat's picture or a user's picture. A claim alone gives no access, because the
 /// message may have been deleted or the user may have left the chat. So this type asks the places
 /// whether they show the attachment to the user now. It asks each message group once at most.
+///
+/// If more than two chats have the file, those in partitions without a chat of the user are left
+/// out. So the number of questions does not grow with the chats that others have sent it to.
 struct AttachmentAccess: Sendable {
     enum Progress {
         case ask(ClusterRequest)

@@ -6,6 +6,8 @@ import MessageWire
 // An API call can put an attachment into a chat's message, or make it the picture of a user or a
 // group chat. A *hold* keeps the attachment from being deleted while the outcome of that call is
 // open. A *claim* is the permanent reference that replaces the hold.
+//
+// A withdrawn hold takes none of the file's 255 uses, and does not prolong its life.
 extension GatewayInstance {
     /// Takes a hold for the claim that the operation wants to make. The random ticket tells the
     /// holds of different calls apart.

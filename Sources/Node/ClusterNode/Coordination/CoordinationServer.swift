@@ -15,6 +15,13 @@ import ZooKeeperWire
 /// then not called. The methods that get `replicas` in every iteration of the event loop are marked
 /// `@inline(never)`, because inlined code may work on a copy of a large struct: see
 /// `PassedByAddress`.
+///
+/// Every node has a replica of the tree, as a voter where the plan says so and as a learner
+/// elsewhere (at most 7 learners while the cluster writes format 1), and serves ZooKeeper's clients
+/// from it.
+///
+/// Each node, the leader too, asks through the router for an index that a quorum has confirmed, and
+/// answers from its own replica when that has applied the index.
 struct CoordinationServer: Sendable {
     /// What the replica has applied, and the service does not know yet.
     enum Lag: Sendable { case nothing, entries, snapshot }

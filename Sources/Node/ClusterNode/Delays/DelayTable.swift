@@ -6,6 +6,9 @@ import Settings
 
 /// The sync times and round trips that this node and its responsive peers have measured. It derives
 /// Raft's time-outs from them, and tells which voter of a group is slow.
+///
+/// It compares a node with the fastest majority of the other voters, so leadership moves only if
+/// that helps.
 package struct DelayTable: Sendable {
     package typealias Delay = RaftDelays.Delay
 

@@ -26,6 +26,11 @@ import Settings
 ///
 /// A group's *assignment* is its znode with the wanted voters. It also names the group's successors
 /// or its parent during a split. A successor's `Descent`, in its rules, says where it comes from.
+///
+/// After a split, the router passes on only requests about one chat. A list asks the successors in
+/// the parent's place, a search or a total begins anew, marks are divided again, and `erase` and
+/// `purge` go to the groups that were not asked yet. Hooks and sweeps work for the groups of the
+/// map that this node leads, so to them a split is a change of leader.
 enum GroupSuccession {
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.id != GroupNumbers.coordination, group.node.isRunning, !group.node.isFenced,

@@ -8,6 +8,17 @@ import Raft
 /// voters towards the assignment, so it would undo a change that the assignment lacks. New voters
 /// therefore go into the assignment first, and Raft begins the change when the tree has them. If
 /// the leader dies in between, the next one follows the assignment.
+///
+/// No node remembers an order, so a crash cannot lose one, and a former leader cannot write an old
+/// one.
+///
+/// - Changes of voters need the coordination group. `add-learner` and the removal of a learner do
+///   not, because the assignment lists no learners.
+/// - While the voters differ from the assignment, a change that needs another assignment is refused
+///   with `change_running`.
+/// - If Raft cannot begin after the write, the answer is `begun`, and a leader follows the
+///   assignment as in any move. A demoted voter then loses its replica, except in the coordination
+///   group.
 enum ManualChange: Sendable {
     /// The assignment can stay: Raft refuses the change, or it affects only learners, or it is a
     /// step towards the assigned voters.

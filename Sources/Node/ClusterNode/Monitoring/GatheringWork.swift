@@ -8,6 +8,10 @@ import Monitoring
 ///
 /// It is a `MachineRestoration` although it restores nothing, because workers run any job of that
 /// type and return its result.
+///
+/// The worker has a thread of its own, because the thread for snapshots waits for an idle
+/// processor. An operation that needs the reports, such as an order to remove a node, gets them
+/// back from the worker and reads the tables only then.
 struct GatheringWork: MachineRestoration {
     enum Answer: Sendable {
         case response(AdminAnswer, ConnectionID)

@@ -17,6 +17,11 @@ import Settings
 ///   needs it.
 /// - A disk is *rolled back* if an older copy has taken its place (see `RollbackGuard`). To detect
 ///   that, nodes remember how far each other's logs reach, and save these `LogMarks` in a file.
+///
+/// A node refuses to start if it is the single initial voter of a group whose log or snapshot is
+/// damaged or missing, and if its program cannot decode an undamaged snapshot, because another
+/// version may be able to. A removed replica leaves a record in the log, so that no node bootstraps
+/// the group a second time.
 package struct NodeStorage: Sendable {
     /// What the storage wants done, or reports, in array order.
     package enum Directive: Sendable {

@@ -24,6 +24,11 @@ public struct CollectedMark: Hashable, Sendable {
 /// Time is divided into intervals. An interval lasts a tenth of `intervalMaximum` (by default
 /// 20 of 200 ms), and longer under load. A group that gets a command with several marks is busy,
 /// and its further marks wait until the interval ends.
+///
+/// Above 4,000 marks a second the interval holds for all groups, and grows up to `markInterval`,
+/// because the members of a busy chat mark each message and only their last mark counts.
+/// `MarkCollector` is a part of `ChatRequests` and no component of its own, because one queue of
+/// directives keeps marks and the queries of lists in the order in which they arose.
 struct MarkCollector: Sendable {
     /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {

@@ -6,6 +6,28 @@ public import MembershipWire
 /// The node reads the group's list of revocations, and gets new ones in a stream from the group's
 /// leader. It acknowledges how far it knows them, because the leader answers a log-out only when
 /// all nodes know of its revocation.
+///
+/// A fenced node begins no read of a list, and discards the answer to a read that it began earlier.
+/// So a list counts only if the node was registered from the start of its read. A node that has not
+/// read a list acknowledges what that group's stream brings, because it reads the rest before it
+/// accepts a token.
+///
+/// A successor's `RevocationList` continues its parent's when the parent's stream ends, so a split
+/// refuses no token. A call that still waits at a split parent gets 300 ms, and then an unknown
+/// result. Its retry waits at the successor.
+///
+/// A recovered group gives its lost log indexes to new entries. Suppose that a node had streamed up
+/// to index 90, and the group goes on from 40. If the node acknowledged 90, the leader would answer
+/// the revocations at 41 to 90 without waiting for it. So as soon as the tables name the recovery,
+/// a node forgets the group's indexes and reads the whole list again. It cannot wait for the new
+/// stream, because a read may end first. The node refuses the group's users until it has read the
+/// list.
+///
+/// A node may reach the new leader before it reads of the recovery in the tables. From format 8 on,
+/// a recovery begins a new token epoch, which the list's last page and the acknowledgements name. A
+/// node that finds another epoch there, which the stream has not announced, also reads the whole
+/// list again. The leader ignores an acknowledgement that names another epoch than its own. In
+/// every format it ignores one beyond its own log.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 

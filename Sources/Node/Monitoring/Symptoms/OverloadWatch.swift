@@ -5,6 +5,9 @@ import Base
 ///
 /// To shed load is to refuse requests because the node or a group's leader cannot keep up. Requests
 /// that are refused by a client's own rate limits do not count.
+///
+/// Overload has a problem code of its own, since `clients_refused` also counts rate limits and
+/// waits a minute.
 package struct OverloadWatch: Sendable {
     private struct Sample: Sendable {
         /// Whether this node could not keep up with reading its own clients.

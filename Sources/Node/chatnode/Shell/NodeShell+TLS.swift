@@ -8,6 +8,10 @@ import SystemIO
 ///
 /// TLS and plain text share each port. The first byte tells them apart, because no other protocol
 /// here begins with the first byte of TLS.
+///
+/// A node dials with the cluster's pre-shared key, also on loopback, so that tests run the path of
+/// real clusters. The key grants no right: the peers' handshake and the admin token are still
+/// checked.
 extension NodeShell {
     // MARK: Accepted connections
 
