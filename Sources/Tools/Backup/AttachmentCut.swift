@@ -16,6 +16,12 @@ import Messages
 /// if its claim is missing there, the upload was deleted.
 ///
 /// Only a hash of each use and claim is kept, which takes 8 bytes.
+///
+/// If all nodes kept the hold, `clusterctl` accepts uses without a claim at once. If a node was
+/// away or late, or may run a program without this part of the hold, it accepts only uses that the
+/// previous cut had too. It compares with all uses of that cut, not only with the unclaimed ones,
+/// because on a busy cluster each cut may have newly deleted uploads, and the backup would never
+/// finish.
 public struct AttachmentCut: Sendable {
     private var uses: [UInt64] = []
     private var claims: [UInt64] = []

@@ -7,6 +7,9 @@ import Settings
 /// A new backup may replace an older backup only if it continues that backup's history. Otherwise a
 /// cluster that has lost its data could overwrite its last good backup. A split does not break a
 /// history, because a successor continues the log indexes, flushes and timelines of its ancestors.
+///
+/// A backup of format 2 has no timelines, and keeps the manifest of version 2. An ancestor must not
+/// have ended before the index of the backup that its successor continues.
 extension BackupManifest {
     /// Refuses a group whose history has restarted or gone back. This is an early check, before the
     /// group's state is downloaded. An unknown successor passes, because only its state names its

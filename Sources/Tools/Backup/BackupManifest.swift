@@ -11,6 +11,9 @@ import Settings
 ///
 /// A group's further fields are its attachment parts, its timeline, its partitions and ancestors
 /// (except for `g1`), and its lost flushes and parts.
+///
+/// Restored replicas begin with the lost flushes and parts as holes, so a copy that turns up later
+/// still repairs them.
 public struct BackupManifest: Hashable, Sendable {
     /// The state of one group, and the history files (runs) and attachment parts that it needs.
     public struct Group: Hashable, Sendable {

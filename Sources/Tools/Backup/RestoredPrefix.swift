@@ -8,6 +8,10 @@ public import Base
 ///   several machines at once: all write the same bytes under the same keys.
 /// - Each call of `fill` first checks that no cluster owns the prefix. Nothing is ever deleted.
 /// - A part counts as copied only after it was read back intact.
+///
+/// The cluster's id is not complete before its first start, so the restore cannot write `owner`. A
+/// retry reads each object instead of trusting a listing, since an interrupted restore may not have
+/// verified it.
 public struct RestoredPrefix: Sendable {
     /// Performs the requests in any order, and returns their results in the order of the requests.
     public typealias Perform = ([ObjectRequest]) throws -> [ObjectResult]

@@ -1,5 +1,7 @@
 import Base
 
+/// An operator installs the package before the nodes restart, so `status`, `upgrade` and `backup`
+/// work with a cluster in any format.
 extension ClusterFormat {
     /// Throws if this format is older than `oldestServed`, the format of the previous release. The
     /// nodes of such a cluster would ignore fields that they do not know, so a command could seem

@@ -20,6 +20,8 @@ public enum BackupStanding: Hashable, Sendable {
 /// - Files are reused only within a series. A cluster *continues* a backup if it once had the state
 ///   in that backup. A cluster begins a new series if it does not continue a series' last backup,
 ///   or has been restored since.
+/// - Before format 7, a purge did not give a file a unique name. That is why a history file in the
+///   bucket is trusted only if the newest manifest lists it.
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }

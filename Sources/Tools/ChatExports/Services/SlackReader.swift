@@ -6,6 +6,9 @@ import Base
 /// A message's `ts` is both its time and its id. A *notice* is a message that Slack wrote itself,
 /// such as for a join. `raw` is a message as the export has it. The accessor `words` gives a JSON
 /// field as text, or nil if it is missing or empty.
+///
+/// A substitute for a thread's deleted first message would need an author, and a repeated import
+/// would add it at the end of the chat. So the first reply takes its place.
 struct SlackReader {
     /// The files that list the chats: public channels, private channels, direct chats among several
     /// people, and direct chats.

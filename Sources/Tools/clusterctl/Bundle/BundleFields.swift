@@ -9,6 +9,8 @@ import Settings
 /// A list of what to remove would miss the next field that quotes a name or a URL. Fields with free
 /// text, such as error messages, are never allowed, because they can quote paths and the answers of
 /// hooks and mail servers.
+///
+/// The keys of objects are not filtered, so the answers in a bundle must never use a name as a key.
 enum BundleFields {
     /// The JSON paths of strings that may stay, such as `groups.kind`. The elements of an array
     /// have the array's path.

@@ -2,6 +2,10 @@ import AdminWire
 import ChatTypes
 
 /// `clusterctl push test`
+///
+/// A node sends the notification, and not this program, because the test should use that node's
+/// keys and network, and push tokens should not leave the cluster. These notifications bypass the
+/// node's queues and pauses, so a repair shows at once.
 struct PushTestCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["push", "test"], summary: "Sends a test notification to a user's devices.",

@@ -4,6 +4,9 @@ import SystemIO
 
 /// Prints a user's data as JSON lines, for `clusterctl user export`. It reads the client API as
 /// that user, one page at a time, and keeps only the fields that `ExportedFields` lists.
+///
+/// The entries come from the logs of all message groups, because a user cannot read a chat after
+/// leaving it. A chat that only its entries name gets a line with `left: true`.
 struct UserExport {
     /// The account's log-ins and outside identities, as the operator sees them. The client API
     /// would hide the ids that an app's server or an import has given the account.

@@ -8,6 +8,9 @@ import ChatExports
 /// a `target`, so that its report is that of the import.
 ///
 /// A person's or a chat's external id is its id in the export.
+///
+/// An import recognizes the stored entries by the hash of their old id, which is part of their
+/// client id. That also finds a message which had to take a later time.
 final class HistoryUpload {
     /// The content of the other messenger's export.
     let history: OldHistory

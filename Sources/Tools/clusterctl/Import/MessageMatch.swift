@@ -5,6 +5,9 @@ import ChatExports
 /// A message's id is a digest of its line. The line changes with an edit, with the name under which
 /// the phone knows the author, and with whether the export has files. So the messages whose ids do
 /// not match are paired by time, author and text. Each stored message is paired once at most.
+///
+/// The ids must stay those of earlier releases. The messages are compared here and not in the
+/// reader, so that it also works for converted lines.
 struct MessageMatch {
     struct Message {
         /// The hash of the message's id.
