@@ -1,10 +1,29 @@
 import Base
 
 /// Checks that a stolen token does not let a thief take over an account.
-/// The article <doc:Accounts> has the four rules.
 ///
 /// A call with an unknown outcome may or may not have taken effect, so the checker accepts answers
 /// that fit either case.
+///
+/// - *EndedLogInStaysOut*: After the answer that ended it, a log-in gets 401 for each call and
+///   refresh, and no frame or notification of a later message. A log-in with the old password that
+///   races with its change is refused or ended. A valid log-in is not refused. The list has all
+///   valid log-ins, no ended one, and no more unknown ones than answers were lost.
+/// - *TokenIsNoProof*: A refreshed log-in without the password changes nothing that needs proof.
+///   Codes go only to addresses that were entered with proof, and an account has only identities
+///   that were linked with it.
+/// - *CodesWorkOnce*: A mailed code, a step or a recovery code is accepted once, and an ID token
+///   opens one log-in. A code does not work after a later reset or change of the address, and a
+///   reset code does not work after any change of the password.
+/// - *KeyHasOneAccount*: An identity or a confirmed address has one account at a time. `name_taken`
+///   needs another account that may have it. After the faults each request for an identity or an
+///   address is answered, which shows that no unfinished claim blocks it.
+///
+/// It cannot see:
+///
+/// - Mail and signatures: no simulated node talks to a mail server, and every ID token counts as
+///   signed.
+/// - Time limits: no token, code or fresh log-in gets old enough to expire, and no clock jumps.
 public struct AccountsStaySafe: Sendable {
     public private(set) var violations: [Violation] = []
     /// How often each situation has happened in which a rule could have been broken, and how much

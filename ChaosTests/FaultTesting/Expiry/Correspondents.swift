@@ -5,7 +5,37 @@ import HTTPWire
 
 /// Three scripted users who test expiring messages, threads and a sealed (end-to-end encrypted)
 /// chat. Only one of them acts at a time, so the model of each chat (`KnownChat`) can judge each
-/// answer at once. <doc:Expiry> lists the checkers.
+/// answer at once.
+///
+/// - *ExpiredIsNotServed*: No page, list, search, waiting push or download has an expired text,
+///   edit or file.
+/// - *NothingIsHiddenEarly*: Pages, searches and downloads have each text and file until it
+///   expires.
+/// - *ExpiryIsTold*: A message and its edits have the right `expires`.
+/// - *ExpiredLeavesDisks*: After the faults, history files, attachment parts and snapshots lose all
+///   that has expired within 40 s, without an operator. After one more purge, so do the write-ahead
+///   logs. Files that a node has set aside do not count.
+/// - *NothingIsDestroyedEarly*: Some disk has each text and file that has not expired. This is
+///   checked at the end, and also after any wrong answer.
+/// - *ThreadCountsAreExact*: `replies` counts what is neither deleted nor expired. Its count, last
+///   reply and users equal the replies in the same page.
+/// - *PagesMatchLog*: Pages with `thread`, `threads=false` and `only=messages` equal the filtered
+///   log, in both directions.
+/// - *OneCommitPerEpoch*: Of two commits at one moment, one is accepted and in the log. The other's
+///   answer has the new number of commits.
+/// - *RepeatsGetFirstAnswer*: A retry gets the first acknowledgement, even for the commit of an old
+///   MLS epoch, for a purged message, and for a message whose file has expired.
+/// - *CiphertextIsOfItsEpoch*: A message or a proposal with `in_epoch` is in the log only before
+///   the next commit. The answer to a late one has the number of commits.
+/// - *WelcomesComeWithCommit*: Whatever one member sends, a device gets the three newest welcomes
+///   of the others, and none of a refused commit. The GroupInfos are those of the last two senders.
+/// - *TreesStayWithWelcomes*: The attachment of each such commit can be downloaded, also under an
+///   expiry or a retention.
+/// - *DevicesAreTold*: After the faults, the sealed chat has one entry for each device that has
+///   come, gone or refilled an empty stock, in order.
+/// - *KeyPackageEnds*: No claim gets a package after its `expires`.
+/// - *KeyPackageIsGivenOnce*: No two claims get the same one-time package, also at one moment or
+///   after a retried upload.
 public struct Correspondents<World: CorrespondentsWorld>: Caller {
     struct Answer {
         let response: HTTPResponse

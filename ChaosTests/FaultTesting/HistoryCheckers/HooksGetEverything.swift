@@ -3,6 +3,8 @@ import ChatWire
 
 /// A hook gets each entry at least once and in order. A member who is away is notified of the last
 /// message of each chat, unless the chat is muted or was a chat request.
+///
+/// If clocks ran so far ahead that log-ins expired, only messages after that time must be notified.
 enum HooksGetEverything {
     /// - Returns: the number of events and accepted messages that it compared.
     static func check(_ history: History, into violations: inout [Violation]) -> Int {

@@ -9,6 +9,16 @@ import ChatWire
 /// their place: each entry that is not an accepted message is an operation, too. An operation
 /// counts as returned as soon as any client has seen its entry, since no later read may miss that
 /// entry.
+///
+/// A message, a page or a denial is called at its first attempt, and a change of members when the
+/// client queues it. Any other entry of the log is called with the latest accepted message before
+/// it.
+///
+/// After the last member has left a chat, no client can read its end; the check leaves out the
+/// answers that may depend on these entries. It covers only the time before any step that loses
+/// data.
+///
+/// The retry of a stored message may get `not_found` if its sender was no member then.
 enum Linearizable {
     private typealias ChatOperation = Operation<ChatModel.Input, ChatModel.Output>
 

@@ -8,6 +8,9 @@ import HTTPWire
 /// - A pushed entry directly follows the last one that the client knows from pushes or from its
 ///   chat list, unless a `gap` frame came first.
 /// - The positions in delivery receipts and read receipts never fall.
+///
+/// A message that was sent once is never called a duplicate, if no wall clock jumps
+/// (`DuplicatesAreRepeats`).
 public struct PushesAreWhole: Sendable {
     private let client: Int
     private var upgrade: HTTPResponseDecoder? = HTTPResponseDecoder()

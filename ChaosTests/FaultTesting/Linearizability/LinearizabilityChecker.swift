@@ -3,6 +3,10 @@
 ///
 /// Uses Wing and Gong's search with Lowe's memory of tried states (as in Porcupine). The search is
 /// exponential at worst, so it is bounded and may give up.
+///
+/// The search goes through the calls and returns by time, and places an operation next if the model
+/// gives the answer that the client got. When it reaches the return of an operation that it could
+/// not place, it backtracks. It never tries the same state twice with the same placed operations.
 public struct LinearizabilityChecker<Model: SequentialModel>: Sendable {
     public enum Verdict: Hashable, Sendable {
         /// One order that explains the history, as offsets into it. It omits operations of unknown

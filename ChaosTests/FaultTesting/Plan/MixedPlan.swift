@@ -4,6 +4,25 @@ import Base
 ///
 /// `PlanKey.all` names the values. There is no list of exclusions here: a plan that the simulator
 /// would refuse is drawn again.
+///
+/// A new plan key changes what every seed draws. So if a drawn plan has found a bug, keep it as a
+/// file in `ChaosTests/Plans`.
+///
+/// Each row of `PlanKey.all` must say how its key is drawn. Bad days, `overload`, `secondProcess`
+/// and `backUp` are not drawn, because they need a run with few other faults.
+///
+/// A `Caller` runs the world until it is done, so two sets of scripted users cannot act together.
+/// `GrowthOperator` and `FeatureOperator` wait for no answer. Their splits, removals, upgrade and
+/// bucket therefore meet any users.
+///
+/// A script must fit any plan:
+///
+/// - Use `cluster.members`. Any node may have been removed, also the first one.
+/// - Read timeouts and limits from the cluster, because another key may have changed them.
+/// - Begin no crash while `cluster.forbidsFaults`. Another fault then needs the remaining nodes.
+/// - An ending can count on working links, three replicas and no retention, which
+///   `EndingPreparation` restores. If an ending lacks nodes, it skips itself, and the report counts
+///   it as `endingsSkipped`.
 public enum MixedPlan {
     /// The nemeses to draw from, by topic. Some are left out because they need a run with few other
     /// faults, such as `readsHang`, `overload`, `secondProcess` and `backUp`.

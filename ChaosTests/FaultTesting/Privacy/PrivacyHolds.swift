@@ -5,6 +5,25 @@ import Base
 ///
 /// It walks through all JSON of each answer, frame and event, so it also finds a text in a field
 /// that it does not know.
+///
+/// A change, such as a block, takes time to reach all nodes. For each thing that is shown, it
+/// certainly holds in this case:
+///
+/// - a page, list, search, profile, download, report or export: it was answered before the request
+///   began.
+/// - a pushed text: it was answered before the text was written. After `resume`, also if the node
+///   had pushed its entry to anybody before `hello`, and the reader is still a member.
+/// - an entry at the hook: its entry is in the same request.
+/// - a notification: it was answered within 1.5 s of the message, because the cluster reads the
+///   message again after 2 s.
+/// - a delivery or read receipt, typing or a signal: it was answered before the first act that can
+///   have caused the frame.
+/// - `offline`: all running nodes had applied it when the message was sent.
+/// - a presence frame: it was answered before `watch`.
+///
+/// Until a user may have accepted a chat, only those who may see her presence get her id in
+/// `offline`, or a delivery receipt beyond her read position. Plans with a rolling upgrade leave
+/// this rule out.
 public struct PrivacyHolds {
     /// The things that the checker counts. A run that lacks one of them proves nothing, except that
     /// a run with regions may lack `offline`.

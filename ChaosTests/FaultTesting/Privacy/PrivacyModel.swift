@@ -5,6 +5,9 @@
 /// attempt without an answer may take effect at any later time. So each function is about a span of
 /// time. It says either what is *possible* at some moment of the span (`mayBeFriends`), or what is
 /// *certain* through all of it (`blocks`).
+///
+/// The model also names the calls that must be refused, bounds the counts of a row, and demands
+/// each accepted report and each exported message.
 struct PrivacyModel {
     typealias Times = ClosedRange<WorldTime>
 

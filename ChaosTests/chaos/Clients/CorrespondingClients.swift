@@ -4,6 +4,20 @@ import FaultTesting
 ///
 /// The correspondents block until each answer arrives, and an operator's step blocks until it ends.
 /// To go on during such a step, for example a split, they run in a `Coroutine`.
+///
+/// Real runs differ from simulated ones:
+///
+/// - A run lasts longer than `faultSeconds` if a split or a repair is still under way, and the
+///   correspondents go on meanwhile.
+/// - Small limits are larger than in the simulator: a group flushes after 4 or 32 KiB, so fewer
+///   texts are in history files when they expire.
+/// - No crash is aimed at a step of a split. `killVoter` kills only candidates, and `clockDrift`
+///   only speeds a clock up. `killVoter` and `isolateNextLeader` learn of an election from the
+///   logs, so they come later than in the simulator.
+/// - A saved plan does not name the nodes that `oneClockAhead`, `killVoter` and `isolateNextLeader`
+///   have hit. A repeated run may hit others, or have no election.
+/// - The history has the violations and the counts, but not the calls. So `chaos check` cannot find
+///   a violation anew.
 final class CorrespondingClients: RunPart {
     private unowned let run: PlanRun
     private var coroutine: Coroutine?

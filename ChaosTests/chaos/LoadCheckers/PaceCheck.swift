@@ -1,6 +1,10 @@
 public import Base
 
 /// Checks that clients were relocated no faster than configured.
+///
+/// The limit on `goaway` frames (`--pace`) applies to each node, so all nodes together may exceed
+/// it. A node may also exceed it by one or two in a second, because it shifts a frame by up to one
+/// interval.
 public struct PaceCheck: Sendable {
     /// The largest number of reconnections in any second.
     public let peak: Int

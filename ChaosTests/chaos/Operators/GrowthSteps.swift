@@ -8,6 +8,10 @@ import Placement
 /// on.
 ///
 /// Source: growth.md in the manual.
+///
+/// It kills that node from within each step, because a kill at a fixed time would miss its phase on
+/// a slower machine. After a split it changes the run's partition maps, so parts must ask
+/// `PlanRun.groups` for the groups, and not the plan.
 final class GrowthSteps: RunPart {
     static let nemeses = [
         Nemesis(

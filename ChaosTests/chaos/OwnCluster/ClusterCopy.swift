@@ -4,6 +4,13 @@ public import FaultTesting
 
 /// What `--config` takes from a user's configuration file: the cluster's shape, and the settings
 /// that `CopyRule` lists. It opens no file and resolves no name that the file mentions.
+///
+/// The nodes' files are written from the shape and the settings, as in any run, and never from the
+/// user's text; only the names of zones pass, as quoted strings.
+///
+/// The plan is read against the shape, so a step that does not fit is refused with its line. The
+/// saved plan has the settings but not the shape, so the command that repeats a run has `--config`
+/// again.
 public struct ClusterCopy: Sendable {
     /// The maximum of a plan's key `shards`. A copy cannot have more, since a run saves its plan
     /// and reads it again.

@@ -5,6 +5,9 @@ import Configuration
 /// Only the keys that are listed here as copied reach a run. A new key is left out until it is
 /// listed, and a test demands that each key is listed. Only numbers can be copied as settings, so
 /// no setting can name a host, a file or a secret.
+///
+/// A setting that would defeat the workload is left out too, with a notice. If `chaos` refused it,
+/// users would edit their file, and then test a different configuration from the one that they run.
 public enum CopyRule: Hashable, Sendable {
     /// The key is part of the `ClusterShape`.
     case shape

@@ -8,6 +8,9 @@ import SystemIO
 
 /// At the end of a run, kills the largest node, host or zone that `clusterctl status` has just left
 /// out of `must_not_fail`, and records for `GreenSurvives` whether every chat is served.
+///
+/// The workload's checkers assume that no fault follows the healing. So the trial makes calls of
+/// its own, and records only their result for `GreenSurvives`.
 final class SurvivalTrial: RunPart {
     private unowned let run: PlanRun
 

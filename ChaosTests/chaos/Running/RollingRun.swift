@@ -5,6 +5,11 @@ import SystemIO
 
 /// One run of `chaos rolling`: under load, it restarts all nodes one by one, changes a limit, adds
 /// a node and removes another.
+///
+/// The plan `changing_nodes` cannot replace `rolling`. Its operator moves a node's replicas before
+/// the node stops, whereas `rolling` stops the node first and checks that the controller replaces
+/// them. A plan also has at most 1,000 steady clients at a fixed rate, so it cannot follow
+/// `--connections` and `--rate`.
 struct RollingRun {
     private let cluster: ClusterRun
     /// The node that joins while the others serve.

@@ -11,6 +11,13 @@ import Settings
 /// In that phase only safety is checked, except on a `BadDay` and by `SlowService`. After the
 /// faults every operation must complete, every client must be able to write again, and all accepted
 /// messages must be there.
+///
+/// After the faults, and before anybody writes again, all devices must be connected and have shown
+/// the last message of their direct chats.
+///
+/// With the nemesis `backUp`, all nodes then get copies of their disks from different times, and
+/// clients write again. Nodes that say they are ready must have the state of their leaders
+/// (`OneHistory`).
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 

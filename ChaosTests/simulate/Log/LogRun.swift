@@ -5,6 +5,20 @@ import Settings
 
 /// One run: a write-ahead log on a virtual disk with crashes and disk faults, and checks of each
 /// recovery, from one seed.
+///
+/// There is no time: each step appends, writes a batch, executes one directive of one storage lane,
+/// maintains the log, or injects a fault.
+///
+/// - Recovery finds the state after some batch, no earlier than the last acknowledged one
+///   (`AcknowledgedIsKept`), without a gap (`LogIsContiguous`).
+/// - Crashes, torn writes and misplaced unsynced writes are not reported as damage
+///   (`DamageIsReal`). A flipped bit, a zeroed or unreadable sector, and a lost or misdirected
+///   write in acknowledged data must be reported (`DamageIsNoticed`).
+/// - After damage, a group that is reported as intact is complete (`WholeIsWhole`). Every other
+///   group returns as a new voter, with a log that it once had, and with a term no smaller than in
+///   its intact records (`SavedIsAnotherVoter`, `SavedWasOnceSo`, `SavedTermIsKept`).
+/// - The log opens after every crash (`LogOpens`), and names only existing files
+///   (`DiskIsUsedRightly`).
 public struct LogRun: Sendable {
     let random: SeededRandom
     var chance: SeededRandom

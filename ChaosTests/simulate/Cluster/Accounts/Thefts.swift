@@ -11,6 +11,9 @@ import Settings
 /// They play short scripts, called episodes. Each episode has new accounts, so a call with an
 /// unknown outcome cannot affect a later episode. This type only records what happens, and
 /// `AccountsStaySafe` judges the record.
+///
+/// After the faults all episodes are played again, and a new account asks for each identity and
+/// address of the run.
 struct Thefts: Caller {
     /// The newest tokens of a log-in.
     struct LogIn {

@@ -7,7 +7,18 @@ import HTTPWire
 import Settings
 
 /// Three users who send bursts of messages and edits that the `SimulatedApp` accepts, changes,
-/// refuses or fails to check. <doc:AppCheck> says what must hold.
+/// refuses or fails to check.
+///
+/// - *RefusedIsNeverPublished*: Each entry has the text and the flag `changed` that one of the
+///   app's answers allows. A failure allows the original text, and only under `accept`.
+/// - *AcceptedIsThereOnce*: No id is in a log twice. An acknowledged post is at that `seq`, and its
+///   retry over HTTP gets the same `seq` and `changed`.
+/// - *AcceptedIsInOrder*: A burst with `follows` is stored in its order. Without `follows`, that
+///   holds among the posts whose first attempt was accepted.
+/// - *RepeatsAreNotChecked*: The app does not see the retry of a stored post.
+/// - *NothingIsRefusedWrongly*: Only what the app refuses gets a final error, and that has the
+///   app's reason.
+/// - *WorkCompletes*: Under `accept`, a post whose check always fails is stored.
 struct CheckedSenders: Caller {
     /// A message or an edit. Its text is unique.
     struct Sent {

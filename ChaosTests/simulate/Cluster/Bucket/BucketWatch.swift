@@ -48,7 +48,7 @@ struct GroupParts {
     func has(_ part: AttachmentPart) -> Bool { local.contains(part) || cold.contains(part) }
 }
 
-/// The rules of <doc:Buckets> that hold at every moment.
+/// The rules of `ColdFiles` that hold at every moment.
 extension SimulatedCluster {
     /// The parts of each message group, from a replica that has applied all commits. After a loss
     /// of data the commits are unknown, so the leader is used.

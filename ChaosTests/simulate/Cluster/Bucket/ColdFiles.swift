@@ -5,9 +5,33 @@ import FaultTesting
 import HTTPWire
 
 /// Three users who upload, download and delete attachments, and an operator who moves them into a
-/// bucket. A file is cold when only the bucket has it. <doc:Buckets> lists the rules.
+/// bucket. A file is cold when only the bucket has it.
 ///
 /// `run` is called twice: during the faults, and for the ending, once the usual checks have passed.
+///
+/// The simulator makes the admin calls itself, so it does not run the code of `clusterctl`.
+///
+/// - *ColdPartsAreInBucket*: Each cold part has an intact object, unless a recovery has undone its
+///   deletion, or a lifecycle rule has taken the object.
+/// - *SnapshotKeepsParts*: A node removes no part that the snapshots would need after a power cut
+///   at that moment.
+/// - *OnlyOwnerChangesPrefix*: Only the cluster that has written `owner` writes or deletes objects.
+/// - *OnlyDoomedIsDeleted*: A node deletes only objects that an applied command has marked as
+///   pending deletion.
+/// - *EndedFilesLeaveBucket*: After the faults, no deleted, expired or erased file keeps an object.
+/// - *FilesAreWhole*: A download gives the right bytes or an error. A living file never gets 404,
+///   and a cold one gets 503 in an outage.
+/// - *BucketCostsOnlyColdFiles*: In an outage, sends, uploads, downloads of new files and `/readyz`
+///   succeed.
+/// - *LastCopyStays*: A node removes a living part only while the bucket or another disk has it.
+///   When `off` is done, a disk has it.
+/// - *DoubtKeepsFiles*: No file turns cold while an expiry is announced, or while a lifecycle rule
+///   has taken the objects of its group.
+/// - *LostFileCostsItself*: A part that no running node has does not stop the copying.
+/// - *OldFilesLeaveDisks*: After the faults, all parts turn cold and leave all disks.
+/// - *BackupsOpen*: A backup gets each cold part, also of a file that is deleted meanwhile.
+/// - *OperatorIsTold*: An outage, a wrong owner or a lifecycle rule causes the problem
+///   `bucket_failing`. An expiry makes it critical.
 struct ColdFiles: Caller {
     struct File {
         enum State {

@@ -5,6 +5,9 @@ public import ZooKeeperWire
 /// session's timeout, or its connection ends.
 ///
 /// A client leaves a silent node by itself. So this finds nodes that answer pings and nothing else.
+///
+/// A node is sound 2 s after the last fault of its process, disk or links. No node is sound while
+/// any link is slow or loses frames.
 public struct AnswersArriveInTime: Sendable {
     /// What a client waits for on one connection.
     public enum Awaited: Hashable, Sendable {

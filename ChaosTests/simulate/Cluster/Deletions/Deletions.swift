@@ -6,7 +6,26 @@ import HTTPWire
 
 /// Three users and a server key, who fill chats and delete them while the faults last. One of them
 /// acts at a time, so each call after the answer to a deletion must find the chat gone.
-/// <doc:ClusterRules> lists the rules.
+///
+/// - *DeletedIsNotServed*: After the answer, each call for the chat, its files and its invite gets
+///   404 at any node, also from the key. No answer has one of its markers, and no list its row. A
+///   request to the hook that has the chat's `leave` has none of its markers. Pushes that wait lose
+///   their texts.
+/// - *DeletionIsTold*: The hook gets one `leave` with `chat_deleted` for each deleted chat, and a
+///   connected member gets `removed`.
+/// - *IdsAreGivenOnce*: The pair or the external id of a deleted chat gets a chat with a new id.
+/// - *DeletedLeavesDisks*: Without an operator's order, history files and attachment parts lose all
+///   markers of deleted chats. After a further purge of each message group, so do all other files.
+///   Once the hook has a deletion, all replicas free the chat.
+/// - *NothingIsDestroyedEarly*: The chat that stays has all its texts and files, in answers and on
+///   the disks.
+/// - *FrozenStaysUnchanged*: The key freezes and opens a further group, while its members write,
+///   amend, rename it and change roles. No member's entry lies between a freeze and its end, and a
+///   message is refused only then.
+///
+/// The logs are searched only after the further purge, because a node that restarts during a purge
+/// keeps old bytes in its log, and a late copy of a refused call adds some. The runs do not try
+/// reports, pictures, sealed chats, restores or recoveries.
 struct Deletions: Caller {
     /// Who makes a call.
     enum Party { case person(Int), key }

@@ -4,6 +4,20 @@ import FaultTesting
 import ZooKeeperWire
 
 /// What the outside world has got from the cluster. No loss of the cluster's data changes it.
+///
+/// - *IdsAreGivenOnce*: No id of a user, device, key, chat, report, audit entry or ZooKeeper
+///   session names two different things.
+/// - *EventsHaveOwnIds*: Two hook events with one id have the same time and `client_id`. It needs a
+///   plan with `live`.
+/// - *ZxidsNeverFall*: Each write of a round has a higher zxid than all earlier ones.
+/// - *LossRevivesNoToken*: After a restore or a recovery, no node accepts a revoked token or key,
+///   even after the bot's other key is confirmed.
+/// - *KeysAwaitConfirmation*: A restored or recovered membership group refuses a key until the
+///   operator confirms it, and accepts it afterwards.
+///
+/// These checkers do not end the run, so one seed can show several kinds of fault. Plans with wrong
+/// clocks have no ZooKeeper client in their rounds, because zxids jump by the time that has passed.
+/// A cluster that begins anew on empty disks may give out the old ids.
 struct LossLedger: Sendable {
     enum Kind: String, Sendable {
         case user, device, chat, report

@@ -16,6 +16,9 @@ import Settings
 /// iteration of a node's event loop. Nodes are known by their index, so node 0 is `n1`.
 ///
 /// Only `events` decides what happens next, so equal seeds give equal runs.
+///
+/// Only the seeds' host name has several addresses, so no run tries the shell's choice among those
+/// of a peer.
 public struct SimulatedCluster: Sendable {
     var plans: [NodePlan]
     /// The configurations that name the late nodes too. `grow` gives each node its own.

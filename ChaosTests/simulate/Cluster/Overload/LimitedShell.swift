@@ -3,10 +3,25 @@ import ClusterNode
 import FaultTesting
 import Peering
 
-/// Makes a node's work take simulated time, so that requests can queue; see <doc:Overload>.
+/// Makes a node's work take simulated time, so that requests can queue.
 ///
 /// The bytes of chat clients and of peers' bulk connections wait here, as in a socket, until the
 /// node has time for them. All other events bypass the queue.
+///
+/// A limited node is hundreds of times slower than a real one, so that a few thousand messages
+/// overload it.
+///
+/// Raft's messages, timers and the disk's reports wait for 20 ms at most, since a real turn is
+/// short and serves them first. A node's session is renewed over the bulk connections, so a long
+/// queue there fences the node, as it does a real one.
+///
+/// When two clients have waited for 200 ms, the shell sends the node `overloadChanged`. Until no
+/// client waits any more, it passes on bytes of that age as `overdueClientReceived`, and the node
+/// refuses their messages. This rule is simpler than that of `chatnode`, which tolerates 256
+/// waiting clients. So the seeds test what a node and its clients do while it sheds load, but not
+/// when a real node begins to.
+///
+/// Limited nodes can be busy for a second, so `MessagesArriveInTime` allows 3 s instead of 1 s.
 struct LimitedShell: Sendable {
     private struct Socket: Sendable {
         let connection: ConnectionID

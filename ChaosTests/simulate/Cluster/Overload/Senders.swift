@@ -3,7 +3,13 @@ import FaultTesting
 import Placement
 
 /// Makes the workload's clients send at a steady rate, and during an overload much faster. After
-/// the faults the steady load goes on until `GoodputReturns` can judge. See <doc:Overload>.
+/// the faults the steady load goes on until `GoodputReturns` can judge.
+///
+/// The clients resend each message until it is acknowledged, as `ClientCore` does. They wait 5 s
+/// for an answer, so the nodes are set to give up a request after 4 s.
+///
+/// An overload waits until the steady load has run for 2 s and no request is older than 2 s, so the
+/// cluster has carried that load before.
 struct Senders: Caller {
     /// Messages a second, of all clients together.
     private static let steadyRate: Int64 = LimitedShell.entriesPerSecond / 10

@@ -49,6 +49,11 @@ extension Nemesis {
 }
 
 /// The turns of nodes that have a `LimitedShell`.
+///
+/// - *LoadDeposesNoLeader*: From the first overload on, leaders change only by transfer.
+/// - *LoadFencesNoNode*: From the first overload on, no node is fenced.
+///
+/// Both apply only to plans without other faults.
 extension SimulatedCluster {
     /// Passes an event of the network to the node, or leaves it in the node's socket.
     mutating func receive(_ event: NodeEvent, from port: VirtualPort, on node: Int) {

@@ -7,7 +7,29 @@ import HTTPWire
 
 /// Four users with a phone and a laptop each, who act at random in four chats, one at a time. At
 /// rest their notifications, badges and read receipts must agree with the model, `PhoneChat`.
-/// <doc:PhoneModel> has the rules.
+///
+/// An attempt without an answer may take effect later. So nobody acts in its chat, or changes that
+/// user's blocks, until the cluster is calm. A late copy then changes nothing, and the model knows
+/// each count exactly.
+///
+/// - *PhonesRing*: A message that has stayed unread and unmuted has caused a notification ("has
+///   rung"), or a later one of its chat has. If its recipient was present, it may ring up to a
+///   minute after that presence ends, when the node checks again. That case is judged at the end of
+///   the run. Only a message that is relevant to a user rings.
+/// - *BadgesAreTrue*: `unread_total` is the model's total. The phone's badge is that total, but may
+///   lack what has come since the total of its last push was counted. No silent update has a `read`
+///   beyond the user's position.
+/// - *ReceiptsAreTrue*: A delivery or read receipt, also in a thread, is the position of the
+///   member's own mark or unfollowing. Without either, the receipt covers no message.
+///
+/// A total may be up to 200 ms older than its push. With `regions`, two of the longest round trips
+/// are added, because the push waits for the answer of the farthest message group.
+///
+/// A fault can cost a silent update. So after a fault or an election, a badge is judged again from
+/// its next push on. The other rules hold across all faults.
+///
+/// It does not check expiry, counts beyond the limits of a chat, chat requests, push services,
+/// failing devices, edits, erasures, or the bound of ten minutes on a postponement.
 struct Phones: Caller {
     struct User {
         /// The log-in that has the push token. It makes all calls, over HTTP, which does not make

@@ -13,6 +13,13 @@ public import FaultTesting
 ///                               waiting, at most 5 s
 ///
 /// A wait ends one second after a newly sent message was acknowledged.
+///
+/// In one seed of four, random faults strike during the first 3 s of the founding, and then end.
+/// All clients must be logged in within `healSeconds` after that. Only `otherTimeouts` and
+/// `otherSettings` at 0 apply from a node's first start.
+///
+/// There is no wait within a burst, so a second crash can meet the recovery from the first. The
+/// plan's steps do not wait either: they keep their distances in time.
 public struct PlanClock: Sendable {
     /// What the clock needs to know of the run.
     public struct Signs: Sendable {

@@ -61,6 +61,11 @@ public struct RevocationRecord: Sendable {
 /// - *RevocationsEnd*: that answer comes in time, although a link lags.
 /// - *SoundNodesServe*: a node without a lagging link accepts the token before the call, and
 ///   answers 401 afterwards.
+///
+/// After `timeout`, nothing is demanded.
+///
+/// Each probe has a new connection, so the probes cannot see a server key that an open connection
+/// has cached.
 public enum RevocationsHold {
     /// In nanoseconds. It leaves time for one attempt that times out, and for another that waits
     /// until a node's registration has ended.

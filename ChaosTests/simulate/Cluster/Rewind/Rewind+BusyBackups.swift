@@ -17,6 +17,7 @@ import Replication
 /// - *BackupsAreWhole*: the nodes supply all history files and attachment parts of the states that
 ///   they have captured. The restored cluster has each message that was acknowledged before the
 ///   backup began, and each file that one of its messages uses.
+/// - *BackupsOpen*: A backup succeeds unless faults prevent it, and passes `restore --check`.
 extension Rewind {
     /// Shorter than the time for which nodes may hold changes back during a backup. A call that
     /// they hold is given up, so that the backup can go on.

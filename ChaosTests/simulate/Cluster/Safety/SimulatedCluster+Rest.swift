@@ -14,6 +14,14 @@ import Settings
 ///   and moves stop.
 /// - *GreenSurvives*: `status` exits with 0. It lists a failure domain under "must not fail" only
 ///   if a group needs that domain, and lists none if the nodes allow a safe placement.
+///
+/// At rest, `status` need not exit with 0 while a node is damaged, a link is broken for good, or an
+/// operator's choice of voters counts.
+///
+/// - *ChangesEnd*: At rest each group has its assigned voters, as many as `replicas`, and no
+///   learner. A move ends or goes back while its obstacle is there, and a repair does not wait for
+///   it. A new learner, an earlier move or a new controller makes the cluster forget no order and
+///   no repair.
 extension SimulatedCluster {
     /// Longer than the controller waits before it balances.
     private static let calmTime = 7 * Nanoseconds.second

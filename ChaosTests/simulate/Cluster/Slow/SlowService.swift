@@ -10,7 +10,7 @@ import Raft
 import Settings
 
 /// Checks a cluster while one `SlowSpell` lasts, or while its zones are far apart. "The limits" are
-/// the slowness that the manual promises to tolerate; see <doc:Slowness>.
+/// the slowness that the manual promises to tolerate.
 ///
 /// - *MajorityServes*: within the limits, each node acknowledges sends to each message group. If
 ///   only one node is slow, the others do so however slow it is. In all other cases, a send at

@@ -11,6 +11,19 @@ import FaultTesting
 /// many of its facts are a `Certainty`.
 ///
 /// Readers are named by their indexes in `Readers.people`.
+///
+/// Where a count has only bounds, it may do the following. The older messages are those before the
+/// recent ones.
+///
+/// - a message expires within 50 ms of the request: include it or not.
+/// - some of the older messages have expired, or are of a blocked user: include these, unless that
+///   holds for all of them.
+/// - a mark or a clearing lies among the older messages: include every later message that has left
+///   the recent ones; in a thread, every later entry.
+/// - the row has `unread_more`, and the member has blocked somebody: take all older messages of the
+///   main conversation or a thread as one.
+/// - the member has two newer unread threads: leave out the thread.
+/// - a call to follow had an attempt without an answer: follow a late copy of that call.
 struct CountedChat {
     enum Kind { case group, direct, sealed }
 

@@ -7,7 +7,29 @@ import FaultTesting
 import HTTPWire
 
 /// Four users who write, reply, mark, follow, block and clear in three chats. One of them acts at a
-/// time, so a `CountedChat` can judge each count at once. <doc:Unread> says what they check.
+/// time, so a `CountedChat` can judge each count at once.
+///
+/// They check (`CountsAreExact`, and `ListsAreWhole` for the order of a list):
+///
+/// - counts: A row, a thread in `GET /v1/threads` and a first message in a page have the unread
+///   messages and mentions that the log gives. `recount` is the earliest time at which one of them
+///   expires.
+/// - totals: `unread_total` and `unread_chats` are the sums of the rows. A list that a node has
+///   cached agrees with a single row that it computes afresh.
+/// - marks: A mark of the whole chat at its head leaves nothing unread. Nor do marks of the main
+///   conversation and of each thread that the lists name.
+/// - positions: Rows and read receipts have the positions of the member's own calls. A join gives
+///   no read receipt, and an import moves no position past an unread message.
+/// - archiving: A chat that is archived with `until_message` returns with the next message, and is
+///   then in the totals.
+/// - rows: The preview is the newest message that is relevant to the member, or would be if it were
+///   not the member's own or imported. `active` ignores a blocked author and the threads of others.
+/// - notifications: Only an unread message causes a notification. If it stays unread, it or a later
+///   one of its chat must cause one, even if the position in the main conversation has passed it.
+///
+/// They do not check the counts in `chat` frames about threads, erased users, a retention, or edits
+/// that change mentions. The readers have no sockets, because a user who is present gets no
+/// notifications.
 struct Readers: Caller {
     struct Answer {
         let response: HTTPResponse

@@ -13,6 +13,9 @@ import ZooKeeperWire
 /// That lasts a fraction of a second, so random reads seldom reach such a node. The nodes' state
 /// only aims the reads. `Linearizable` and `OrderIsReal` judge the pages, and
 /// `OperationsAreLinearizable` the znodes, by what the clients saw.
+///
+/// Do not combine `refusingPartition` with `rollBack`. A node that starts does not wait for peers
+/// that refuse it, so it may miss that its disk was rolled back.
 struct LeaderReaders: Sendable {
     /// A request for the newest page, by the sender of an acknowledged message.
     private struct Read: Sendable {

@@ -6,6 +6,10 @@ import Settings
 /// The hosts of one replicated log on one thread. Raft's own code runs in a simulated environment.
 ///
 /// The first element of `events` happens next.
+///
+/// A batch is durable completely or not at all, in order and one at a time, as `LogStorage`
+/// guarantees. A disk is wiped only if every configuration in use keeps a majority of intact
+/// replicas, so recovery is always possible and is required.
 struct RaftWorld: Sendable {
     let layout: RaftLayout
     var now = WorldTime.start

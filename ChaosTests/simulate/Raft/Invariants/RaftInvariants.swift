@@ -8,6 +8,27 @@ import Base
 /// It learns each log from the entries that the replica asks to be written, as a cumulative hash.
 /// So two logs can be compared at one index by one number. The rules that it shares with cluster
 /// runs are `ElectionSafety`, `LogsMatch`, `StateMachineSafety` and `VotesOnce`.
+///
+/// - I1: one leader per term, elected by a majority, in a joint configuration by both; no replica
+///   votes twice (`ElectionSafety`, `LeaderWasElected`, `VotesOnce`).
+/// - I2: a leader only appends to its log. I3: logs with a common entry are equal up to it. I4: a
+///   leader has all committed entries. I5: equal indexes mean equal states (`LeaderAppendOnly`,
+///   `LogsMatch`, `LeaderCompleteness`, `StateMachineSafety`).
+/// - I6: committed entries stay, and a quorum holds them durably at the commit
+///   (`CommittedIsNeverLost`, `CommittedIsDurable`); a leader counts only entries of its own term
+///   (`OwnTermIsCounted`), and a follower commits only what a message has verified
+///   (`CommitIsVerified`).
+/// - I7, I8: terms and indexes never decrease, also across restarts, and keep their order
+///   (`IndexesAreOrdered`, `TermIsDurable`); the log is what was written (`LogIsWritten`).
+/// - Votes, candidacies with their log, and acknowledgements are sent only after their data is
+///   durable (`SentIsDurable`).
+/// - I10, I13: reads and writes take effect after everything that was reported before they began,
+///   and a retried write takes effect once (`ReadsAreFresh`).
+/// - I11: the last configuration in the log applies (`LastConfigurationIsInForce`). I12: any two
+///   quorums that may decide at the same time overlap, and no change begins before an entry of the
+///   leader's own term is committed (`QuorumsMeet`, `ChangesFollowOwnTerm`).
+/// - I16: after the faults there is one leader, no joint configuration, equal states at all
+///   members, and every client writes and reads once more, all in bounded time (`WorkCompletes`).
 struct RaftInvariants: Sendable {
     /// What the checker stores of one entry.
     struct Mark: Sendable {
