@@ -26,6 +26,9 @@ public struct CollectedMark: Hashable, Sendable {
 ///
 /// - a chat's first `delivered` in an interval, because the sender watches for the receipt;
 /// - a call that holds up a query of its connection (`hurry`).
+///
+/// `MarkCollector` is a part of `ChatRequests` and no component of its own, because one queue of
+/// directives keeps marks and the queries of lists in the order in which they arose.
 struct MarkCollector: Sendable {
     /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {
