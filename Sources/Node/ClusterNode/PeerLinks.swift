@@ -20,12 +20,11 @@ import Replication
 /// result and its events travel with the next frame to their node (`OutgoingFrames`), and a command
 /// joins the next append of its group.
 ///
-/// A delivery receipt passes seven such steps, so each must be short. But a node with more peers
-/// has more links, and each link less traffic to share. So all steps use one **deferral** of 0.75
-/// ms times the number of nodes (`PeerLinks.deferral`). It stops growing at 150 ms for links, and
-/// at 25 ms for all other steps. A step waits only if its link or group was used within the
-/// deferral, and only until that is over. For example, among three nodes a mark that arrives 1 ms
-/// after an append waits 1.25 ms for the next one. Each node defers only its own output, so nodes
+/// A delivery receipt passes six such steps, so each must be short. But a node with more peers has
+/// more links, and each link less traffic to share. So all steps use one **deferral**, which grows
+/// with the nodes (`PeerLinks.deferral`). A step waits only if its link or group was used within
+/// the deferral, and only until that is over. For example, among six nodes a mark that arrives 1 ms
+/// after an append waits 3.5 ms for the next one. Each node defers only its own output, so nodes
 /// with different values work together.
 ///
 /// A deferrable query also waits for its group's next round of confirmations, because a round takes
@@ -33,10 +32,10 @@ import Replication
 /// where it shares frames with the node's other groups. The round still begins after the query has
 /// arrived, so the read is linearizable.
 ///
-/// From six nodes on, the queries of chat lists and badges are deferrable too, because each asks
-/// every group with a chat of the user. The time-outs of lists and totals grow by the waits for two
-/// frames and a round (`PeerLinks.queryDeferral`). Deferral must not limit throughput, so a request
-/// that fills its router's window and a full batch of notifications or receipts are urgent.
+/// The queries of chat lists and badges are deferrable too, because each asks every group with a
+/// chat of the user. The time-outs of lists and totals grow by the waits for two frames and a round
+/// (`PeerLinks.queryDeferral`). Deferral must not limit throughput, so a request that fills its
+/// router's window and a full batch of notifications or receipts are urgent.
 ///
 /// Beyond 16 nodes, the periodic acknowledgements of revocation lists are deferrable too. A new
 /// revocation and its acknowledgements never wait.
