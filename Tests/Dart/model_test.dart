@@ -527,6 +527,7 @@ Future<void> main() => runTests({
         s.client.typing
           ..start(chat)
           ..start(chat);
+        await pass(1);
         await s.client.send(chat, 'sent');
         s.client.typing
           ..stop(chat)
@@ -542,6 +543,14 @@ Future<void> main() => runTests({
           [true, true, false],
           0
         ]);
+      }),
+      'a message that may overtake its typing ends it with a frame': scene((s) async {
+        await pass(1);
+        s.client.typing.start(chat);
+        await s.client.send(chat, 'sent');
+        await pass(1);
+        final frames = s.model.received.where((frame) => frame['op'] == 'typing');
+        expect([...frames.map((frame) => frame['on'])], [true, false]);
       }),
       'pages name former members, and rows say that a chat is frozen': scene((s) async {
         s.model

@@ -651,7 +651,14 @@ check("a message ends typing without a frame, and an emptied input with one", as
   ben.on("frame", (frame) => frame.op === "typing" && states.push(frame.on));
   const showsAnna = (isShown) =>
     next(ben, "typing", () => ben.typing.users(chat).includes(anna.user) === isShown);
-  for (const end of [() => anna.send(chat, "done"), () => anna.typing.stop(chat)]) {
+  const sendSecondLater = () => {
+    const later = performance.now() + 1000;
+    const clock = mock.method(performance, "now", () => later);
+    const queued = anna.send(chat, "done");
+    clock.mock.restore();
+    return queued;
+  };
+  for (const end of [sendSecondLater, () => anna.typing.stop(chat)]) {
     await Promise.all([showsAnna(true), anna.typing.start(chat)]);
     await Promise.all([showsAnna(false), end()]);
   }

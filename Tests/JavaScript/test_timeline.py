@@ -27,6 +27,9 @@ class Timeline(unittest.TestCase):
     def test_deliveries_go_as_frames_and_are_repeated(self):
         self.run_script("marks.mjs")
 
+    def test_a_message_that_may_overtake_its_typing_ends_it_with_a_frame(self):
+        self.run_script("typing.mjs")
+
     def test_withheld_profiles_stay_and_are_asked_for_at_a_sign_of_life(self):
         self.run_script("people.mjs")
 

@@ -8,7 +8,8 @@ extension RookeryClient {
     public func notices() -> AsyncThrowingStream<ChatNotice, any Error> { noticeSubscribers.add() }
 
     /// Tells the chat's members whether the user is typing. Repeat it with `true` every 3 seconds
-    /// while the user types. A message ends the typing, so pass `false` only for an emptied input.
+    /// while the user types. A message ends the typing, so pass `false` only for an emptied input,
+    /// or with a message that follows the last `true` within half a second and so may overtake it.
     public func setTyping(_ isOn: Bool, in chat: ChatID) throws(ChatClientFailure) {
         try tell(.typing(chat: chat, isOn: isOn))
     }

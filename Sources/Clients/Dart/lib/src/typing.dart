@@ -8,8 +8,7 @@ import 'types.dart';
 final class Typing implements Live<Map<String, Set<String>>> {
   /// Apps use `Rookery.typing`.
   Typing(this._context, Event<String> sending) {
-    // A message ends its sender's typing, so that needs no frame.
-    sending.listen(_announced.remove);
+    sending.listen(_endByMessage);
     _context.onFrame('typing', (frame) {
       _set((frame['chat'] as String, frame['user'] as String), isOn: frame.flag('on'));
     });
@@ -22,6 +21,9 @@ final class Typing implements Live<Map<String, Set<String>>> {
 
   static const _repeatMilliseconds = 3000;
   static const _lifetime = Duration(seconds: 6);
+
+  /// A message can overtake a `typing` frame that was sent less than this long before it.
+  static const _overtakingMilliseconds = 500;
 
   final Context _context;
   final _typists = <(String, String), Timer>{};
@@ -54,6 +56,13 @@ final class Typing implements Live<Map<String, Set<String>>> {
   void stop(String chat) {
     if (_announced.remove(chat) == null) return;
     _context.connection.session?.notify({'op': 'typing', 'chat': chat, 'on': false});
+  }
+
+  /// A message ends typing without a frame, unless it may arrive before the last `on: true`.
+  void _endByMessage(String chat) {
+    final age = _context.clock.local - (_announced[chat] ?? 0);
+    if (age.abs() < _overtakingMilliseconds) stop(chat);
+    _announced.remove(chat);
   }
 
   void _set((String, String) typist, {required bool isOn}) {

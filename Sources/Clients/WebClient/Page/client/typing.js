@@ -3,6 +3,8 @@ import { afterPaint } from "./timing.js";
 
 const TYPING_REPEAT_MILLISECONDS = 3000;
 const TYPING_EXPIRY_MILLISECONDS = 6000;
+/** A message can overtake a `typing` frame that was sent less than this long before it. */
+const OVERTAKING_MILLISECONDS = 500;
 
 /** `client.typing`: typing indicators in both directions. */
 export class Typing {
@@ -18,8 +20,7 @@ export class Typing {
     events.onFrame("typing", update);
     events.on("bot typing", update);
     events.onFrame("entry", ({ chat, from }) => this.#remove({ chat, user: from }));
-    // A message ends its sender's typing, so that needs no frame.
-    events.on("sending", (chat) => this.#announcedAt.delete(chat));
+    events.on("sending", (chat) => this.#endByMessage(chat));
     events.on("status", () => this.#typists.forEach((typist) => this.#remove(typist)));
   }
 
@@ -45,6 +46,12 @@ export class Typing {
   /** Call it when the input is emptied. Sending a message needs no such call. */
   stop(chat) {
     if (this.#announcedAt.delete(chat)) this.#announce(chat);
+  }
+
+  /** A message ends typing without a frame, unless it may arrive before the last `on: true`. */
+  #endByMessage(chat) {
+    if (performance.now() - this.#announcedAt.get(chat) < OVERTAKING_MILLISECONDS) this.stop(chat);
+    else this.#announcedAt.delete(chat);
   }
 
   async #announce(chat) {
