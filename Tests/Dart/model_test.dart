@@ -527,6 +527,7 @@ Future<void> main() => runTests({
         s.client.typing
           ..start(chat)
           ..start(chat);
+        await pass(1);
         await s.client.send(chat, 'sent');
         s.client.typing
           ..stop(chat)
@@ -542,6 +543,14 @@ Future<void> main() => runTests({
           [true, true, false],
           0
         ]);
+      }),
+      'a message that may overtake its typing ends it with a frame': scene((s) async {
+        await pass(1);
+        s.client.typing.start(chat);
+        await s.client.send(chat, 'sent');
+        await pass(1);
+        final frames = s.model.received.where((frame) => frame['op'] == 'typing');
+        expect([...frames.map((frame) => frame['on'])], [true, false]);
       }),
       'pages name former members, and rows say that a chat is frozen': scene((s) async {
         s.model
@@ -598,6 +607,27 @@ Future<void> main() => runTests({
         s.model.push({'op': 'entry', ...s.model.log.last});
         await pass(1);
         expect([s.client.chats[chat]?.unread, s.model.read], [0, seq]);
+      }),
+      'a delivery is a frame, which the next session repeats as a call': scene((s) async {
+        await pass(1);
+        s.model.received.clear();
+        final seq = s.model.post('news');
+        await pass(1);
+        s.goOffline();
+        await pass(1);
+        await s.goOnline();
+        await pass(1);
+        final marks = [
+          for (final frame in s.model.received)
+            if (frame['op'] == 'mark')
+              ['frame', frame['delivered']]
+            else if (frame['path'] == '/v1/chats/$chat/marks')
+              ['call', (frame['body'] as Json)['delivered']],
+        ];
+        expect(marks, [
+          ['frame', seq],
+          ['call', seq]
+        ]);
       }),
       'a mark that was made offline arrives after a restart': scene((s) async {
         final seq = s.model.post('news');

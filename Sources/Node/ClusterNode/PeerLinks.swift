@@ -12,6 +12,33 @@ import Replication
 /// requests, deliveries and snapshots. Messages travel as the *sections* of a frame. An iteration
 /// of the event loop sends at most one frame to each peer and channel, unless the frame would grow
 /// too large.
+///
+/// A frame's payload has at most 16 MiB. A section that does not fit is dropped and counted as
+/// `too_large_section`, and its request fails.
+///
+/// Work that may be a little late is deferred (`NodeInstance.mayDefer`). A deferrable request, its
+/// result and its events travel with the next frame to their node (`OutgoingFrames`), and a command
+/// joins the next append of its group.
+///
+/// A delivery receipt passes six such steps, so each must be short. But a node with more peers has
+/// more links, and each link less traffic to share. So all steps use one **deferral**, which grows
+/// with the nodes (`PeerLinks.deferral`). A step waits only if its link or group was used within
+/// the deferral, and only until that is over. For example, among six nodes a mark that arrives 1 ms
+/// after an append waits 3.5 ms for the next one. Each node defers only its own output, so nodes
+/// with different values work together.
+///
+/// A deferrable query also waits for its group's next round of confirmations, because a round takes
+/// four frames. That round begins with the next urgent query, or at a multiple of the deferral,
+/// where it shares frames with the node's other groups. The round still begins after the query has
+/// arrived, so the read is linearizable.
+///
+/// The queries of chat lists and badges are deferrable too, because each asks every group with a
+/// chat of the user. The time-outs of lists and totals grow by the waits for two frames and a round
+/// (`PeerLinks.queryDeferral`). Deferral must not limit throughput, so a request that fills its
+/// router's window and a full batch of notifications or receipts are urgent.
+///
+/// Beyond 16 nodes, the periodic acknowledgements of revocation lists are deferrable too. A new
+/// revocation and its acknowledgements never wait.
 package struct PeerLinks: Sendable {
     private let own: NodeID
     /// All nodes of the cluster.
@@ -40,11 +67,15 @@ package struct PeerLinks: Sendable {
     /// 0.75 ms times the number of nodes. So such messages cause at most 1,333 frames a second with
     /// up to 200 nodes. The wait stops growing there, at 150 ms, because a node that subscribes to
     /// a group's entries waits only 300 ms for the leader's answer.
+    ///
+    /// A small cluster defers nothing. It has few links, so waiting would save few frames, and a
+    /// delivery receipt would wait six times.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
-        .microseconds(750 * min(max(nodes.count, 1), 200))
+        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
+        return .microseconds(750 * min(nodes.count, 200))
     }
 
-    /// How long deferrable work waits at most for other work to join it: marks, appends, the
+    /// How long deferrable work waits at most for other work to join it: appends, the
     /// confirmations of linearizable reads, and queries about delivery and read receipts. These do
     /// not multiply with the nodes as frames do, so their deferral stops growing at 25 ms.
     var deferral: Duration { min(outgoing.deferralMaximum, .milliseconds(25)) }
@@ -52,10 +83,7 @@ package struct PeerLinks: Sendable {
     /// The total time for which a query of a chat list or a notification can be deferred: for its
     /// frame, its read confirmation and the frame of its answer. Zero in a small cluster, which
     /// does not defer them.
-    var queryDeferral: Duration {
-        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
-        return outgoing.deferralMaximum * 2 + deferral
-    }
+    var queryDeferral: Duration { outgoing.deferralMaximum * 2 + deferral }
 
     package var hasDirectives: Bool { !directives.isEmpty }
     package mutating func takeDirectives() -> [PeeringDirective] { directives.take() }

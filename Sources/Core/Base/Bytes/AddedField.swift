@@ -36,6 +36,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case completeFormerMembers = 40
     /// In the answer about a user's chat list: that it leaves out the settings.
     case sameSettings = 41
+    /// In the event with a large chat's receipts: the readers who have written in the chat.
+    case receiptWriters = 46
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

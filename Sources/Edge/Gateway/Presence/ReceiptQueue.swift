@@ -12,6 +12,9 @@ import MessageWire
 ///
 /// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the
 /// queue, so it delays other chats by one batch at most.
+///
+/// A chat request can withhold a delivery receipt and allow a read receipt, so the query asks twice
+/// about a mark that moves both positions.
 struct ReceiptQueue: Sendable {
     /// A large chat has two keys: one for each member's receipts, and one for its *summary*, which
     /// tells only the highest positions.
@@ -63,7 +66,11 @@ struct ReceiptQueue: Sendable {
 
     /// - Parameter marks: they all belong to one chat.
     /// - Parameter readers: the chat's members on this node. They replace those of earlier marks.
-    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int, at now: Instant) {
+    /// - Parameter writers: those of the readers who get summaries.
+    mutating func add(
+        _ marks: [Mark], for readers: [UserID], writers: [UserID], membersCount: Int,
+        at now: Instant
+    ) {
         let isSmall = membersCount <= ReceiptLimits.smallChatMaximum
         guard let chat = marks.first?.chat, size < Self.sizeMaximum / (isSmall ? 1 : 2) else {
             return
@@ -72,11 +79,11 @@ struct ReceiptQueue: Sendable {
             let key = Key(chat: chat, isSummary: isSummary)
             let chatsCount = chats.count
             let growth = chats[key, default: ChatReceipts(isSummary: isSummary)]
-                .add(marks, for: readers, membersCount: membersCount)
+                .add(marks, for: isSummary ? writers : readers, membersCount: membersCount)
             size += growth
             if chats.count > chatsCount { schedule(key, at: now) }
         }
-        if !isSmall { add(isSummary: true) }
+        if !isSmall, !writers.isEmpty { add(isSummary: true) }
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
     }
 

@@ -8,6 +8,10 @@ import SystemIO
 ///
 /// TLS and plain text share each port. The first byte tells them apart, because no other protocol
 /// here begins with the first byte of TLS.
+///
+/// A node dials with the cluster's pre-shared key, also on loopback, so that tests run the path of
+/// real clusters. The key grants no right: the peers' handshake and the admin token are still
+/// checked.
 extension NodeShell {
     // MARK: Accepted connections
 
@@ -34,6 +38,7 @@ extension NodeShell {
             connection.transport.tls = try TLSSession(
                 accepting: connection.port == .peer ? clusterKey : adminKey,
                 orAs: certificates?.identity, tickets: tickets)
+            if connection.port == .peer { connection.transport.tls?.keepRecordBuffers() }
         }
         let usesTLS = connection.transport.tls != nil
         var untrusted: UntrustedClient?
@@ -61,6 +66,7 @@ extension NodeShell {
     func beginTLS(dialling host: String, over connection: ShellConnection) throws(TLSFailure) {
         guard keepsOldRules else {
             connection.transport.tls = try TLSSession(offering: clusterKey)
+            connection.transport.tls?.keepRecordBuffers()
             return
         }
         if let trust = certificates?.trust {

@@ -47,7 +47,7 @@ struct CostTests {
         cluster.pass(step)
     }
 
-    @Test("at 300 a second, typing and receipts share some syncs and frames", .needsOptimizer)
+    @Test("at 300 a second, marks share syncs and frames", .needsOptimizer)
     mutating func busy() throws {
         var random = SeededRandom(seed: 1)
         for _ in 0..<300 {
@@ -57,18 +57,24 @@ struct CostTests {
         // Without sharing, three commits on three nodes would take nine syncs.
         #expect(Double(counts.syncs) / 300 <= 8, "\(counts)")
         // A typing event takes two linearizable reads, and each batch of delivery or read receipts
-        // takes one. The reads share their rounds of confirmations.
+        // takes one.
         #expect(Double(counts.peerWrites) / 300 <= 30, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
         #expect(Double(counts.turns) / 300 <= 42, "\(counts)")
     }
 
-    @Test("on an idle cluster, typing arrives and a receipt comes within 10 ms")
+    private mutating func receiptsCount() throws -> Int {
+        try phones[0].read(&cluster)
+        return phones[0].frames.filter { if case .receipt = $0 { true } else { false } }.count
+    }
+
+    @Test("typing and a delivery receipt wait for no timer, and a read receipt for one interval")
     mutating func idle() throws {
         try talk(in: 0, step: .milliseconds(10))
-        try phones[0].read(&cluster)
-        let receipts = phones[0].frames.filter { if case .receipt = $0 { true } else { false } }
-        #expect(receipts.count == 2)
+        let early = try receiptsCount()
+        cluster.pass(.milliseconds(100))
+        let late = try receiptsCount()
+        #expect(early == 1 && late == 2)
         #expect(phones[1].frames.contains { if case .typing = $0 { true } else { false } })
     }
 }

@@ -108,6 +108,11 @@ struct AddedFieldTests {
         return key
     }
 
+    private static var receiptsForWriter: DeliveryEvent {
+        DeliveryEvent.receipts(
+            [], readers: [UserID(1), UserID(2)], writers: [UserID(2)], membersCount: 33)
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -126,6 +131,7 @@ struct AddedFieldTests {
         case .completeFormerMembers:
             (ChatSnapshot(createdIn: .eighth, membersCount: 1_024), .eighth)
         case .sameSettings: (sameSettings, .eighth)
+        case .receiptWriters: (receiptsForWriter, .eighth)
         }
     }
 
