@@ -120,23 +120,25 @@ extension MembershipMachine {
     }
 
     private func chatList(
-        of user: UserID, since: LogIndex, seen: TimelinePosition?, known: TimelinePosition?
+        of user: UserID, since: LogIndex, seen: TimelinePosition?, known: KnownSettings?
     ) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
         var list = users[index].chatList(with: updates(of: index, since: since), at: applied.time)
         list.timeline = timelines.cursorID(after: seen, at: applied.index)
         list.lastRecovery = restores.lastRecovery
         list.blocked = users[index].friends.blocked
-        if let known, isUnchanged(index, since: known) {
+        if let known, isUnchanged(index, since: known.position),
+            KnownSettings(in: list).requestsCount == known.requestsCount
+        {
             (list.settings, list.values, list.hasSameSettings) = ([], [], true)
         }
         return .chatList(list)
     }
 
-    /// Whether the account has had no update since. Each change of a chat's settings makes one.
+    /// Whether the account has had no update since. A deletion drops all updates.
     private func isUnchanged(_ index: Int, since known: TimelinePosition) -> Bool {
         let missed: UserUpdateList = updates(of: index, since: known.index)
-        return missed.isComplete && missed.updates.isEmpty
+        return missed.isComplete && missed.updates.isEmpty && !users[index].isDeleted
             && timelines.cursorID(after: known, at: applied.index) != TimelineID.lost
     }
 

@@ -20,11 +20,10 @@ public enum MembershipQuery: Hashable, Sendable {
     case counts
     /// Asks in which partitions the chats of `user` are, and what has changed for the user after
     /// `since`. The group checks `seen`, a cursor's position, which needs
-    /// `Feature.electionTimelines`. `known` is the position of an earlier answer whose settings the
+    /// `Feature.electionTimelines`. `known` names the settings of an earlier answer, which the
     /// caller has kept, and needs `Feature.knownSettings`.
     case chatList(
-        user: UserID, since: LogIndex, seen: TimelinePosition? = nil, known: TimelinePosition? = nil
-    )
+        user: UserID, since: LogIndex, seen: TimelinePosition? = nil, known: KnownSettings? = nil)
     /// The revocations of tokens that this group has committed after the log index.
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
@@ -119,7 +118,7 @@ extension MembershipQuery: ByteCodable {
         case 232:
             self = .chatList(
                 user: try reader.read(), since: try reader.read(), seen: try reader.readOptional(),
-                known: try TimelinePosition(from: &reader))
+                known: try KnownSettings(from: &reader))
         case 7: self = .revocations(after: try reader.read())
         case 250: self = .awaitRevocations(try reader.read())
         case 8: self = .devices(of: try reader.read())

@@ -62,10 +62,8 @@ extension ChatState {
         let followers = lifetime.map { recordRecipients(of: post, lasting: $0, in: thread, rules) }
         let outcome = announceMessage(
             by: post.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
-        if let first = thread?.first, let followers, !followers.isEmpty {
-            announceReplies(
-                in: first, after: .reply(hasMentions: post.body.hasMentions), to: { followers },
-                under: rules, into: &effects)
+        if let first = thread?.first, let followers {
+            announceReplies(in: first, to: followers, under: rules, into: &effects)
         }
         return outcome
     }

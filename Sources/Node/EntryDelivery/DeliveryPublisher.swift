@@ -32,9 +32,6 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     /// A batch ends with the entry that reaches this size. A frame between nodes may hold far more.
     private static var batchBytesMaximum: Int { 1 << 20 }
-    /// A batch also ends with the entry that reaches this sum of `workPerUser`. So a burst for
-    /// thousands of connected users is spread over several iterations of the event loop.
-    private static var batchWorkMaximum: Int { 32_768 }
 
     private let settings: DeliverySettings
     /// Effects in log order. All that have a log index above `start` are here.
@@ -315,26 +312,27 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     /// Collects the events for these users, up to the size of a batch. A batch never ends
     /// between two events of one log index.
+    ///
+    /// After a reply, the leader counts the unread messages of each connected follower, which costs
+    /// as much as an event. So each counts towards `batchEffectsMaximum`, and replies to many large
+    /// threads are spread over several iterations of the event loop.
     private mutating func gather(
         _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
         _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
-        var work: Int = 0
+        var calculatedCount: Int = 0
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
-            var usersCount: Int = 0
+            let step: Int = Machine.isCalculatedPerUser(recent[position].effect) ? 1 : 0
             events.collect(&recent[position], from: machine) { user in
                 guard users[user] != nil else { return false }
-                usersCount += 1
+                calculatedCount += step
                 return true
             }
-            if usersCount > 0 {
-                work += usersCount * Machine.workPerUser(of: recent[position].effect)
-            }
             let isFull =
-                events.count >= settings.batchEffectsMaximum
-                || events.bytes >= Self.batchBytesMaximum || work >= Self.batchWorkMaximum
+                events.count + calculatedCount >= settings.batchEffectsMaximum
+                || events.bytes >= Self.batchBytesMaximum
             if isFull, position + 1 == recent.count || recent[position + 1].index > index {
                 return events.end(through: index)
             }

@@ -20,8 +20,9 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// How often the effect counts towards `recentEffectsMaximum`: more than once if it is large.
     static func weight(of effect: Effect) -> Int
 
-    /// Roughly what the effect costs for each connected user, in pushes of an entry.
-    static func workPerUser(of effect: Effect) -> Int
+    /// Whether the events of `effect` need a calculation for each connected user. `addEvents` must
+    /// then have an event for each user for whom its `isHere` has returned true.
+    static func isCalculatedPerUser(_ effect: Effect) -> Bool
 
     /// Adds the effect's events for one node. `isHere` says whether a user is connected to that
     /// node.
@@ -62,17 +63,18 @@ extension MessageMachine: StreamedMachine {
         }
     }
 
-    /// Before format 8, a reply has counts for each follower. 48 of these take 3 KiB, so the
-    /// default of 16,384 effects keeps at most 48 MiB of them.
+    /// 128 followers take 3 KiB, so the default of 16,384 effects keeps at most 48 MiB of them.
     package static func weight(of effect: AppliedChange) -> Int {
-        guard case .threadChanged(let update) = effect else { return 1 }
-        return 1 + update.members.count / 48
+        switch effect {
+        case .repliesChanged(let replies): 1 + replies.followers.count / 128
+        // Before format 8, a reply has counts for each follower, and 48 of these take as much.
+        case .threadChanged(let update): 1 + update.members.count / 48
+        case .appended, .deleted, .marked, .receipts, .answered, .retracted: 1
+        }
     }
 
-    /// Each follower's unread messages are counted, and each gets a different frame.
-    package static func workPerUser(of effect: AppliedChange) -> Int {
-        guard case .repliesChanged = effect else { return 1 }
-        return 16
+    package static func isCalculatedPerUser(_ effect: AppliedChange) -> Bool {
+        if case .repliesChanged = effect { true } else { false }
     }
 }
 extension MembershipMachine: StreamedMachine {
@@ -81,7 +83,7 @@ extension MembershipMachine: StreamedMachine {
     package static func isStreamed(_ effect: MembershipEffect) -> Bool { true }
     package static func isDeferrable(_ effect: MembershipEffect) -> Bool { false }
     package static func weight(of effect: MembershipEffect) -> Int { 1 }
-    package static func workPerUser(of effect: MembershipEffect) -> Int { 1 }
+    package static func isCalculatedPerUser(_ effect: MembershipEffect) -> Bool { false }
 
     package func addEvents(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool,

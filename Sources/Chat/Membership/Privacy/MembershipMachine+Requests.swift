@@ -193,9 +193,6 @@ extension MembershipMachine {
             _ = accept(chat, of: index, into: &effects)
         } else {
             store(nil, for: chat, of: index, into: &effects)
-            // Devices see the acceptance from the message, but a node may have kept the settings.
-            guard format.has(.knownSettings) else { return }
-            keepForSync(.settings(chat, users[index].settings[chat] ?? ChatSettings()), of: index)
         }
     }
 

@@ -71,9 +71,8 @@ extension ChatState {
         }
         // The target is a reply in a thread, so the thread's unread counts may have changed.
         if let reply = target, let first = reply.thread {
-            announceReplies(
-                in: first, after: .amendment(of: reply.seq),
-                to: { members(in: first, before: reply.seq) }, under: rules, into: &effects)
+            let told = members(in: first, before: reply.seq)
+            announceReplies(in: first, to: told, under: rules, into: &effects)
         }
         return MessageOutcome(.posted(newestEntry(isDuplicate: false)))
     }

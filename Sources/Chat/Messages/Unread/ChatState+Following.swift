@@ -17,9 +17,8 @@ internal import MessageWire
 // explicitly, or a reply has mentioned the member by name. A `member` of type `Int` is an index
 // into `members`.
 //
-// A reply visits all members, since a chat has no index from threads to followers. `apply` counts
-// for each follower after a reply. If the leader counted when it streams the event, a later state
-// could reach a device before an earlier one.
+// A reply visits all members, since a chat has no index from threads to followers. The leader
+// counts what the followers have unread (`ChatState+ReplyEvents`), because most are offline.
 //
 // Following a message without replies shows only in the list of threads. In a page of messages it
 // would need the field `replies`, for which clients would show an empty thread.

@@ -10,46 +10,57 @@ internal import MessageWire
 // devices never add to, and the device fetches the chat's row.
 //
 // The events depend only on the effect and the state. So a new leader needs nothing from the old
-// one, and a batch may end after any entry.
+// one, and a batch may end after any entry. The counts are not postponed to a later batch, because
+// a change of leader would lose them.
 extension ChatState {
-    /// Adds the effect of the newest entry, which has changed this thread.
-    ///
-    /// - Parameter told: the members for whom every replica counts before `Feature.lateReplies`.
+    /// Adds the effect for the members in `told`, whose counts the newest entry may have changed.
     func announceReplies(
-        in first: SequenceNumber, after cause: ChangedReplies.Cause, to told: () -> [Int],
-        under rules: MessageRules, into effects: inout [AppliedChange]
+        in first: SequenceNumber, to told: [Int], under rules: MessageRules,
+        into effects: inout [AppliedChange]
     ) {
+        guard !told.isEmpty else { return }
         guard rules.has(.lateReplies) else {
-            return announce(first, to: told(), isAfterReading: false, under: rules, into: &effects)
+            return announce(first, to: told, isAfterReading: false, under: rules, into: &effects)
+        }
+        let followers: [ChangedReplies.Follower] = told.map { member in
+            ChangedReplies.Follower(
+                user: members[member].user, read: members[member].read,
+                threadRead: members[member].read(in: first))
         }
         let change = ChangedReplies(
-            chat: chat, thread: first, seq: head, index: changedAt, cause: cause)
+            chat: chat, thread: first, seq: head, index: changedAt, followers: followers)
         effects.append(.repliesChanged(change))
     }
 
-    /// The events for the members who are connected to one node. A member who has read or
-    /// unfollowed the thread since may get none, because that has its own frame.
+    /// The events for those of the change's followers who are connected to one node.
     func events(
         after change: ChangedReplies, where isHere: (UserID) -> Bool, under rules: MessageRules
     ) -> [DeliveryEvent] {
-        // A later reply brings its own frame, so a burst of replies is counted once.
-        let later: SequenceNumber? = lastReply(in: change.thread, after: change.seq)
-        if later != nil, change.cause == .reply(hasMentions: false) { return [] }
+        var laterReplies: [RecentMessage] = []
+        if let recent {
+            for message in recent.messages(after: change.seq) where message.thread == change.thread
+            {
+                laterReplies.append(message)
+            }
+        }
         var current = ThreadUpdate(
             chat: chat, thread: change.thread, isAfterReading: false, members: [])
-        var late: ThreadUpdate = current
-        for member in members.indices {
-            guard let index: Int = members[member].thread(change.thread),
-                members[member].threads[index].isAffected(by: change)
-            else { continue }
-            if let later, members[member].threads[index].includes(later) { continue }
-            guard isHere(members[member].user) else { continue }
-            let isCurrent: Bool = head == change.seq && members[member].changedAt <= change.index
-            let present: Concerns = concerns(of: member, under: rules)
+        var late = current
+        var member: Int = 0
+        for follower in change.followers {
+            while member < members.count, members[member].user < follower.user { member += 1 }
+            guard member < members.count, members[member].user == follower.user else { continue }
+            // A later reply brings its own frame, so a burst of replies is counted once.
+            if laterReplies.contains(where: { members[member].isTold(of: $0) }) { continue }
+            // This check comes last, because each user who passes it counts towards a batch's size.
+            guard isHere(follower.user) else { continue }
+            let isCurrent = head == change.seq && members[member].changedAt <= change.index
+            let present = concerns(of: member, under: rules)
+            var state = present.state(of: change.thread, followsByDefault: kind == .direct)
+            state.read = follower.threadRead
             let told = ThreadUpdate.Member(
-                user: members[member].user, read: members[member].read,
-                left: isCurrent ? present.unread.counts : UnreadCounts(),
-                state: present.state(of: change.thread, followsByDefault: kind == .direct))
+                user: follower.user, read: follower.read,
+                left: isCurrent ? present.unread.counts : UnreadCounts(), state: state)
             if isCurrent { current.members.append(told) } else { late.members.append(told) }
         }
         var events: [DeliveryEvent] = []
@@ -57,24 +68,12 @@ extension ChatState {
         if !late.members.isEmpty { events.append(.threadChangedEarlier(late)) }
         return events
     }
-
-    /// Looks only at the recent messages.
-    private func lastReply(in first: SequenceNumber, after seq: SequenceNumber) -> SequenceNumber? {
-        guard let recent else { return nil }
-        var last: SequenceNumber?
-        for message in recent.messages(after: seq) where message.thread == first {
-            last = message.seq
-        }
-        return last
-    }
 }
 
-extension MemberThread {
-    /// The author of a reply is affected too, because writing it begins the following.
-    fileprivate func isAffected(by change: ChangedReplies) -> Bool {
-        switch change.cause {
-        case .reply: includes(change.seq)
-        case .amendment(let reply): position.read < reply
-        }
+extension MemberState {
+    /// Whether the reply's effect certainly names this member.
+    fileprivate func isTold(of reply: RecentMessage) -> Bool {
+        guard let first = reply.thread, let index = thread(first) else { return false }
+        return reply.author == user || threads[index].follows(reply.seq)
     }
 }

@@ -221,7 +221,7 @@ public struct ChatRequests: Sendable {
         // A list without a cursor needs no past updates of the account.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
         let query: MembershipQuery = .chatList(
-            user: wanted.user, since: since, seen: seen, known: list.settings?.position)
+            user: wanted.user, since: since, seen: seen, known: list.settings?.known)
         directives.append(.lookUp(query, for: request))
     }
 

@@ -8,7 +8,8 @@ import Placement
 ///
 /// A user with 9,000 archived chats has as many settings, and they seldom change. So the node keeps
 /// them from one list to the next. The membership group then only confirms them, and a message
-/// group gets only the digest of its share.
+/// group gets only the digest of its share. A group that has not kept its share refuses the digest,
+/// and the node then sends the share.
 struct ListSettings: Sendable {
     struct Share: Sendable {
         var shown: ShownChats
@@ -19,8 +20,7 @@ struct ListSettings: Sendable {
     /// Fewer settings cost too little to be kept, or to risk a second query for them.
     static let keptMinimum: Int = 64
 
-    /// Where the membership group read the settings.
-    let position: TimelinePosition
+    let known: KnownSettings
     let all: SortedMap<ChatID, ChatSettings>
     private(set) var shares: SortedMap<ReplicaGroupID, Share> = SortedMap()
     private let plain: ShownChats
@@ -34,7 +34,7 @@ struct ListSettings: Sendable {
         for (chat, own) in zip(account.settings, account.values) {
             settings.append(own, forKey: chat)
         }
-        position = TimelinePosition(account.updates.through, of: account.timeline)
+        known = KnownSettings(in: account)
         all = settings
         plain = ShownChats(CountedChats(user: user, except: []), blocked: account.blocked)
     }
@@ -66,26 +66,29 @@ struct ListSettings: Sendable {
     }
 
     func shown(in group: ReplicaGroupID) -> ShownChats { shares[group]?.shown ?? plain }
+
+    /// About the memory that this takes, in the settings of one chat.
+    var weight: Int { all.count + shares.count + plain.blocked.count / 8 }
 }
 
 /// The large `ListSettings` of users who have lately asked this node for a chat list.
 struct KeptSettings: Sendable {
-    /// At this many settings, which take about 12 MiB, all are forgotten.
-    private static let settingsMaximum: Int = 131_072
+    /// At this weight, about 12 MiB, all are forgotten.
+    private static let weightMaximum: Int = 131_072
 
     private var users = HashTable<UserID, ListSettings>()
-    private var settingsCount: Int = 0
+    private var weight: Int = 0
 
     subscript(user: UserID) -> ListSettings? { users[user] }
 
     mutating func keep(_ settings: ListSettings, of user: UserID) {
-        settingsCount -= users.removeValue(forKey: user)?.all.count ?? 0
+        weight -= users.removeValue(forKey: user)?.weight ?? 0
         guard settings.all.count >= ListSettings.keptMinimum,
-            settings.position.timeline != TimelineID.lost
+            settings.known.position.timeline != TimelineID.lost
         else { return }
-        if settingsCount >= Self.settingsMaximum { self = KeptSettings() }
+        if weight >= Self.weightMaximum { self = KeptSettings() }
         users[user] = settings
-        settingsCount += settings.all.count
+        weight += settings.weight
     }
 }
 

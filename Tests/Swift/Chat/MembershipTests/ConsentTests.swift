@@ -45,17 +45,17 @@ struct ConsentTests {
     @Test("an answer outdates the settings that a node has kept")
     func answerOutdatesSettings() throws {
         var registry = try Registry.upgraded(users: 2)
-        registry.rules.version = MachineRules.newestVersion(in: .eighth)
-        registry.machine.follow(registry.rules)
         try registry.askDirect(2, 1)
-        func list(in registry: Registry, known: TimelinePosition?) throws -> UserChatList? {
+        func list(in registry: Registry, known: KnownSettings?) throws -> UserChatList? {
             let answer = try registry.ask(.chatList(user: anna, since: .zero, known: known))
             guard case .chatList(let found) = answer else { return nil }
             return found
         }
         let before = try #require(try list(in: registry, known: nil))
+        let known = KnownSettings(in: before)
+        let same = try #require(try list(in: registry, known: known))
+        #expect(same.hasSameSettings)
         _ = try registry.apply(answered(1))
-        let known = TimelinePosition(before.updates.through, of: before.timeline)
         let after = try #require(try list(in: registry, known: known))
         #expect(before.settings == [first] && after.settings.isEmpty && !after.hasSameSettings)
     }

@@ -82,7 +82,7 @@ struct OwnThingsTests {
         var registry = try Registry(users: 2)
         _ = try registry.group(by: 1, [2])
         try registry.deliverAll()
-        func list(_ registry: Registry, known: TimelinePosition?) throws -> UserChatList? {
+        func list(_ registry: Registry, known: KnownSettings?) throws -> UserChatList? {
             let query = MembershipQuery.chatList(user: UserID(2), since: .zero, known: known)
             guard case .chatList(let list) = try registry.ask(query) else { return nil }
             return list
@@ -91,13 +91,16 @@ struct OwnThingsTests {
         change.isPinned = true
         _ = try registry.change(2, .setChat(ChatID(1), change))
         let first = try #require(try list(registry, known: nil))
-        let known = TimelinePosition(first.updates.through, of: first.timeline)
+        let known = KnownSettings(in: first)
         let same = try #require(try list(registry, known: known))
         #expect(same.hasSameSettings && same.settings.isEmpty)
         change.isArchived = true
         _ = try registry.change(2, .setChat(ChatID(1), change))
         let changed = try #require(try list(registry, known: known))
         #expect(!changed.hasSameSettings && changed.settings == [ChatID(1)])
+        _ = try registry.change(2, .delete)
+        let erased = try list(registry, known: KnownSettings(in: changed))
+        #expect(erased?.hasSameSettings != true)
     }
 
     @Test("a value is replaced only where the version is the stored one")

@@ -76,15 +76,6 @@ struct ReplyEventTests {
         #expect(frames[0].left == expected && frames[0].member.state.unread == 1)
     }
 
-    @Test func `the effect of a reply names no follower`() throws {
-        var group = try begun()
-        try group.write(by: 2, in: 2)
-        var found: [ChangedReplies.Cause] = []
-        for case .repliesChanged(let replies) in group.changes { found.append(replies.cause) }
-        #expect(found == [.reply(hasMentions: false)])
-        #expect(told(1, in: group).count == 1 && told(3, in: group).isEmpty)
-    }
-
     @Test func `a later reply that is not relevant does not replace the frame`() throws {
         var group = try begun()
         try group.write(by: 2, in: 2)
@@ -95,16 +86,17 @@ struct ReplyEventTests {
         #expect(frames[0].left == nil && frames[0].member.state.unread == 1)
     }
 
-    @Test func `a late frame has the present position, and the last mark has the counts`() throws {
+    @Test func `read positions do not overtake the marks that follow the reply`() throws {
         var group = try begun()
         try group.write(2, by: 2, in: 2)
         try group.read(through: 3, by: 1, in: .thread(2))
         try group.read(through: 4, by: 1, in: .thread(2))
+        try group.read(by: 1, in: .withoutReplies)
         let frames = told(1, in: group)
         let reads: [UInt64] = frames.map { $0.member.read.rawValue }
         let threadReads: [UInt64] = frames.map { $0.member.state.read.rawValue }
         let left: [UInt32?] = frames.map { $0.left }
-        #expect(reads == [2, 2, 2] && threadReads == [4, 3, 4])
+        #expect(reads == [2, 2, 2] && threadReads == [2, 3, 4])
         #expect(left == [nil, 1, 0])
     }
 }

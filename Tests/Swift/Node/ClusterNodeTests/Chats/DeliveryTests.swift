@@ -185,6 +185,41 @@ struct DeliveryTests {
         #expect(changes[0].threadState?.unread == 3)
     }
 
+    @Test(
+        "counts a thread's followers towards a batch's size, but not a message's readers",
+        arguments: [false, true])
+    func followersFillBatch(areReplies: Bool) throws {
+        var scene = try Scene { $0.delivery.batchEffectsMaximum = 12 }
+        let group = scene.group
+        let leader = try #require(scene.cluster.leader(of: group))
+        let home = try scene.cluster.follower(of: group)
+        try scene.post(1...4, at: home)
+        var phones: [Phone] = []
+        for person in scene.persons {
+            phones.append(try Phone(person, at: home, in: &scene.cluster))
+        }
+        scene.cluster.pass(.milliseconds(300))
+        scene.cluster.cutOff(home)
+        // Each reply has two events and two followers, so three replies fill a batch.
+        for first: UInt64 in 2...5 {
+            var draft = try MessageDraft(decoding: scene.cluster.draft(first + 10, "\(first)"))
+            var extras = MessageExtras()
+            extras.thread = SequenceNumber(first)
+            if areReplies { draft.extras = extras }
+            let _: SendReceipt = try scene.cluster.get(
+                .postMessage(scene.chat), draft.encoded(), by: scene.persons[leader], at: leader)
+        }
+        scene.cluster.watched = [.delivery]
+        scene.cluster.nodes[home].isCutOff = false
+        scene.cluster.pass(.seconds(5))
+        try phones[home].read(&scene.cluster)
+        #expect(phones[home].positions(of: scene.chat).suffix(4) == [6, 7, 8, 9])
+        // In a batch that continues its stream, the number of events begins at byte 21.
+        let batches = scene.cluster.seen.filter { $0.group == group && $0.body[4] == 1 }
+        let filledCount: Int = batches.count(where: { $0.body[21] > 0 })
+        #expect(filledCount == (areReplies ? 2 : 1))
+    }
+
     @Test("becomes a gap for a node that is overtaken while it catches up")
     func gapWhileCatchingUp() throws {
         var scene = try Scene {

@@ -9,7 +9,8 @@ struct FormatKnownSettingsTests {
     func bytes() throws {
         let (anna, index) = (FormatValues.anna, FormatValues.index)
         let seen = TimelinePosition(LogIndex(10), of: TimelineID(11))
-        let known = TimelinePosition(LogIndex(13), of: TimelineID(14))
+        let known = KnownSettings(
+            at: TimelinePosition(LogIndex(13), of: TimelineID(14)), requestsCount: 2)
         let account = MembershipQuery.chatList(user: anna, since: index, seen: seen, known: known)
         let list = MessageQuery.keptList(
             user: anna, digest: 15, since: index, before: nil, limit: 12, seen: seen)

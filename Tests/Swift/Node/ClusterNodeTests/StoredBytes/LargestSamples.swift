@@ -186,7 +186,9 @@ enum LargestSamples {
         .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
         .chatList(user: user, since: LogIndex(.max), seen: lastSeen),
-        .chatList(user: user, since: LogIndex(.max), seen: lastSeen, known: lastSeen),
+        .chatList(
+            user: user, since: LogIndex(.max), seen: lastSeen,
+            known: KnownSettings(at: lastSeen, requestsCount: .max)),
         .awaitRevocations(RevocationScope(user)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
