@@ -48,9 +48,7 @@ extension CoordinationMachine {
             .created(slot: slot, parentChangedBy: tree[parent].childrenChangedBy))
         tree[parent].childrenCreated &+= 1
         tree[parent].childrenChangedBy = node.createdBy
-        if let session = node.kind.session {
-            sessions.update(session) { $0.ephemerals.insert(slot) }
-        }
+        if let session = node.kind.session { addEphemeral(slot, to: session) }
         effects.append(
             .changed(
                 ZnodeChange(

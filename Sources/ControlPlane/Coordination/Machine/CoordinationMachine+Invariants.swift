@@ -5,7 +5,8 @@ internal import ZooKeeperWire
 //
 // - Each znode is reached from the root, and found by its path. Its path continues its parent's.
 // - The counts and sizes of the tree and of each subtree equal what the znodes add up to.
-// - An ephemeral znode has no children. Its session lists it, and sessions list nothing else.
+// - An ephemeral znode has no children. Its session lists it in the order of paths, and sessions list
+//   nothing else.
 // - `closing` has exactly the sessions that have ended, but are still in `sessions` while their
 //   ephemeral znodes are being deleted.
 // - No multi (a transaction of several operations) is half applied.
@@ -27,7 +28,11 @@ extension CoordinationMachine {
         for id in sessions.ids {
             guard let state = sessions[id] else { unreachable("\(id) is listed but not found") }
             if state.closing != nil { ended.append(id) }
-            let slots = state.ephemerals.slots + (state.closing?.remaining ?? [])
+            let slots = state.ephemerals.slots
+            invariant(slots.count == state.ephemerals.count, "\(id) miscounts its znodes")
+            invariant(
+                zip(slots, slots.dropFirst()).allSatisfy { tree[$0].path < tree[$1].path },
+                "the znodes of \(id) are out of order")
             for slot in slots {
                 invariant(tree[slot].kind.session == id, "\(id) lists \(tree[slot].path)")
             }

@@ -64,7 +64,7 @@ extension CoordinationMachine {
             tree[node.parent].childrenChangedBy = parentChangedBy
         case .deleted(let node, let slot, let wasFirst, let parentChangedBy):
             tree.restore(node, in: slot, wasFirst: wasFirst)
-            if let session = node.kind.session { restoreEphemeral(slot, of: session) }
+            if let session = node.kind.session { addEphemeral(slot, to: session) }
             tree[node.parent].childrenChangedBy = parentChangedBy
         case .dataSet(let before, let slot):
             tree.setData(before.data, in: slot)
@@ -78,40 +78,13 @@ extension CoordinationMachine {
     mutating func removeEphemeral(
         _ slot: UInt32, at path: ZnodePath, of session: CoordinationSessionID
     ) {
-        let index = remainingIndex(of: slot, at: path, in: session)
-        sessions.update(session) { state in
-            state.ephemerals.remove(slot)
-            if let index, index < state.ephemeralsCount, state.closing?.remaining[index] == slot {
-                state.closing?.remaining.remove(at: index)
-            }
-        }
+        sessions.update(session) { $0.ephemerals.remove(slot, at: path, in: tree) }
     }
 
-    /// Adds an ephemeral znode to its session again when its deletion is undone.
-    private mutating func restoreEphemeral(_ slot: UInt32, of session: CoordinationSessionID) {
-        guard let index = remainingIndex(of: slot, at: tree[slot].path, in: session) else {
-            sessions.update(session) { $0.ephemerals.insert(slot) }
-            return
-        }
-        sessions.update(session) { $0.closing?.remaining.insert(slot, at: index) }
-    }
-
-    /// Where a znode stands or belongs among those that a `closing` session has yet to delete,
-    /// which are in descending order of path. Nil if the session is not closing.
-    ///
-    /// The znode may have left the tree already, so this never reads `tree[slot]`.
-    private func remainingIndex(
-        of slot: UInt32, at path: ZnodePath, in session: CoordinationSessionID
-    ) -> Int? {
-        guard let remaining = sessions[session]?.closing?.remaining else { return nil }
-        // The session itself deletes from the end.
-        if remaining.last == slot { return remaining.count - 1 }
-        var (low, high) = (0, remaining.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if remaining[middle] == slot { return middle }
-            if tree[remaining[middle]].path < path { high = middle } else { low = middle + 1 }
-        }
-        return low
+    /// Adds an ephemeral znode of the tree to its session. Returns false if the session is unknown.
+    @discardableResult
+    mutating func addEphemeral(_ slot: UInt32, to session: CoordinationSessionID) -> Bool {
+        let added: Void? = sessions.update(session) { $0.ephemerals.insert(slot, in: tree) }
+        return added != nil
     }
 }

@@ -87,10 +87,9 @@ extension CoordinationMachine {
         of session: CoordinationSessionID, prefix: Bytes = Bytes()
     ) -> [ZnodePath] {
         guard let state = sessions[session] else { return [] }
-        let slots = state.closing?.remaining ?? state.ephemerals.slots
-        return slots.map { tree[$0].path }.filter { path in
+        return state.ephemerals.slots.map { tree[$0].path }.filter { path in
             path.bytes.count >= prefix.count && path.bytes.slice(0..<prefix.count) == prefix
-        }.sorted()
+        }
     }
 
     // MARK: Sessions

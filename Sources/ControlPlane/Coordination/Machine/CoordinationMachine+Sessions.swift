@@ -96,7 +96,7 @@ extension CoordinationMachine {
         let maximum = CoordinationBounds.ephemeralsDeletedPerEntryMaximum
         var budget = maximum
         while let id = closing.first, let state = sessions[id], let rest = state.closing {
-            let count = rest.remaining.count
+            let count = state.ephemerals.count
             // If this session's znodes fit into one entry but not into the rest of this one, leave
             // them all to the next entry, so that they disappear together.
             if count > budget, count <= maximum { return }
@@ -116,20 +116,14 @@ extension CoordinationMachine {
         for requester: CoordinationRequester?, budget: inout Int,
         into effects: inout [CoordinationEffect]
     ) -> Bool {
-        guard let state = sessions[id] else { return true }
-        let owner = state.owner
-        var slots = state.ephemerals.slots
-        // Descending, because `deleteRemaining` takes them from the end.
-        slots.sort { tree[$1].path < tree[$0].path }
-        if isPlanted(.ephemeralsOutliveTheirSession) { slots = [] }
-        sessions.update(id) { state in
-            state.ephemerals.removeAll()
-            state.closing = SessionState.Closing(remaining: slots, requester: requester)
-        }
+        guard let owner = sessions[id]?.owner else { return true }
+        sessions.update(id) { $0.closing = SessionState.Closing(requester: requester) }
+        if isPlanted(.ephemeralsOutliveTheirSession) { sessions[id]?.ephemerals = EphemeralSet() }
+        let count = sessions[id]?.ephemerals.count ?? 0
         var isDone = false
         // As in `continueClosing`, znodes that fit into one log entry are deleted together.
-        let fitsLater = slots.count <= CoordinationBounds.ephemeralsDeletedPerEntryMaximum
-        if slots.count <= budget || !fitsLater {
+        let fitsLater = count <= CoordinationBounds.ephemeralsDeletedPerEntryMaximum
+        if count <= budget || !fitsLater {
             isDone = deleteRemaining(of: id, budget: &budget, into: &effects)
         }
         if isDone { sessions[id] = nil } else { closing.append(id) }
@@ -144,12 +138,12 @@ extension CoordinationMachine {
         into effects: inout [CoordinationEffect]
     ) -> Bool {
         while budget > 0 {
-            // `remove` also takes the slot out of `remaining`.
-            guard let slot = sessions[id]?.closing?.remaining.last else { return true }
+            // `remove` also takes the slot out of `ephemerals`.
+            guard let slot = sessions[id]?.ephemerals.first else { return true }
             remove(slot, by: zxid, into: &effects)
             budget -= 1
         }
-        return sessions[id]?.closing?.remaining.isEmpty ?? true
+        return sessions[id]?.ephemerals.first == nil
     }
 
     /// A unique session id: the byte 1, followed by the lower 56 bits of this command's zxid.

@@ -5,9 +5,6 @@ internal import ZooKeeperWire
 struct SessionState: Sendable {
     /// The session has ended, and its ephemeral znodes are being deleted.
     struct Closing: Sendable {
-        /// The slots (indexes in the tree) of the ephemeral znodes left to delete, in descending
-        /// order of path, so that the next one is the last element.
-        var remaining: [UInt32]
         /// The request to answer at the end, if the client closed the session.
         let requester: CoordinationRequester?
     }
@@ -18,16 +15,14 @@ struct SessionState: Sendable {
     /// The zxid at which the session was opened or last moved to a new connection.
     var attachment: Zxid
     var openedAt: WallTime
-    /// Empty once `closing` is set.
-    var ephemerals = SlotSet()
+    /// Once `closing` is set, those that are left to delete.
+    var ephemerals = EphemeralSet()
     var closing: Closing?
-
-    var ephemeralsCount: Int { closing?.remaining.count ?? ephemerals.count }
 
     func described(as id: CoordinationSessionID) -> CoordinationSession {
         CoordinationSession(
             id: id, timeoutMilliseconds: timeoutMilliseconds, owner: owner,
-            attachment: attachment, openedAt: openedAt, ephemeralsCount: ephemeralsCount,
+            attachment: attachment, openedAt: openedAt, ephemeralsCount: ephemerals.count,
             isClosing: closing != nil)
     }
 }

@@ -17,7 +17,6 @@ extension CoordinationMachine {
         try restoreSessions(from: &reader)
         try restoreNodes(from: &reader)
         try reader.expectEnd()
-        for id in closing { restoreRemaining(of: id) }
     }
 
     private mutating func restoreSessions(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -39,7 +38,7 @@ extension CoordinationMachine {
             let id = CoordinationSessionID(try reader.read(Int64.self))
             let requester = try reader.readOptional(CoordinationRequester.self)
             let isFound: Void? = sessions.update(id) { state in
-                state.closing = SessionState.Closing(remaining: [], requester: requester)
+                state.closing = SessionState.Closing(requester: requester)
             }
             try reader.expect(isFound != nil && !closing.contains(id), "closing session \(id)")
             closing.append(id)
@@ -82,20 +81,9 @@ extension CoordinationMachine {
         try reader.expect(isNew, "second znode \(node.path)")
         let slot = tree.insert(node, under: parent)
         if let session = node.kind.session {
-            let isFound: Void? = sessions.update(session) { $0.ephemerals.insert(slot) }
-            try reader.expect(isFound != nil, "session \(session) of \(node.path)")
+            let isFound = addEphemeral(slot, to: session)
+            try reader.expect(isFound, "session \(session) of \(node.path)")
         }
         return slot
-    }
-
-    /// Rebuilds an ended session's list of the ephemeral znodes that are still to be deleted, in
-    /// descending order of path.
-    private mutating func restoreRemaining(of id: CoordinationSessionID) {
-        guard var state = sessions[id] else { return }
-        var slots = state.ephemerals.slots
-        slots.sort { tree[$1].path < tree[$0].path }
-        state.ephemerals.removeAll()
-        state.closing?.remaining = slots
-        sessions[id] = state
     }
 }

@@ -20,8 +20,6 @@ struct SlotSet: Sendable {
         if index < slots.count, slots[index] == slot { slots.remove(at: index) }
     }
 
-    mutating func removeAll() { slots = [] }
-
     private func lowerBound(of slot: UInt32) -> Int {
         slots.indices.lowerBound { slots[$0] < slot }
     }

@@ -205,6 +205,33 @@ struct SessionTests {
         #expect(tree.changes == expected)
     }
 
+    @Test("znodes go in the order of their paths, however they were created", .needsOptimizer)
+    func orderOfDeletion() throws {
+        var tree = TestTree(sessions: 2)
+        // 1,237 and 3,000 are coprime, so this has each number once.
+        let numbers: [Int] = (0..<3_000).map { 100_000 + $0 * 1_237 % 3_000 }
+        for start in stride(from: 0, to: 3_000, by: 1_000) {
+            let creations: [MultiOperation] = numbers[start..<(start + 1_000)].map { number in
+                let path = ZnodePath(Bytes("/e\(number)"))
+                return .create(CreateRequest(path: path, data: "", mode: .ephemeral))
+            }
+            tree.multi(creations)
+        }
+        // This empties whole chunks of the set.
+        let deletions: [MultiOperation] = (101_000..<102_000).map {
+            .delete(DeleteRequest(path: ZnodePath(Bytes("/e\($0)"))))
+        }
+        tree.multi(deletions)
+        tree.machine.checkInvariants()
+        let left: [Int] = Array(100_000..<101_000) + Array(102_000..<103_000)
+        let expected: [String] = left.map { "deleted /e\($0)" }
+        var restored = try tree.restored()
+        #expect(tree.close(1) == .sessionClosed)
+        #expect(tree.changes == expected)
+        #expect(restored.close(1) == .sessionClosed)
+        #expect(restored.changes == expected)
+    }
+
     @Test("znodes that fit into one entry are deleted by one, this or the next")
     func wholeEntries() {
         var tree = Self.crowded(3_000)
