@@ -29,8 +29,8 @@ public struct RevocationGuard: Sendable {
         /// an operator *voids* all tokens by changing it. The directive comes when the epoch has
         /// changed, and after a recovery.
         case confirm(TokenEpoch, PartitionRange)
-        /// A page has shown that the group may have been recovered. Make the gateway forget the log
-        /// indexes of its revocations, and serve none of the users in `awaitingEpoch`.
+        /// The group has a new token epoch, so it may have been recovered. Make the gateway forget
+        /// the log indexes of its revocations, and serve none of the users in `awaitingEpoch`.
         case forgetIndexes(ReplicaGroupID)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve

@@ -21,15 +21,21 @@ struct RevocationList: Sendable {
     private var known = LogIndex.zero
     private var mustRead = true
     private var isReading = false
-    /// Whether the read in flight began before the group was recovered or the node was fenced.
+    /// Whether the read in flight began before the group was recovered, its tokens were voided, or
+    /// the node was fenced.
     private var isReadStale = false
     /// A token epoch is a number that goes into each token's signature, so that changing it
     /// invalidates all tokens. This is the one that the gateway was last told; nil after a
     /// recovery.
     private(set) var epoch: TokenEpoch? = .first
-    /// Whether the stream has announced a new token epoch, which then is no sign of a recovery. A
-    /// failed read or the fence clears this, because the group may be recovered meanwhile.
-    private var expectsNewEpoch = false
+    /// Whether the stream has announced a new token epoch, and no page has come since. A recovery
+    /// may follow at once, and a page does not tell its epoch from the announced one. So the next
+    /// read begins at index zero, which is right in both cases.
+    private var isVoided = false
+    /// Whether the pages being read began at index zero, so that a new token epoch on the last one
+    /// needs no second reading. A failed read or the fence clears this, because the group may be
+    /// recovered meanwhile.
+    private var isReadWhole = false
     private var retryAt: Instant
     /// The log index that the stream has reached since it was last interrupted.
     private var streamed = LogIndex.zero
@@ -57,7 +63,7 @@ struct RevocationList: Sendable {
     }
 
     mutating func fenced() {
-        (isRead, mustRead, isReadStale, expectsNewEpoch) = (false, true, isReading, false)
+        (isRead, mustRead, isReadStale, isReadWhole) = (false, true, isReading, false)
     }
 
     // MARK: Reading
@@ -65,6 +71,11 @@ struct RevocationList: Sendable {
     mutating func beginRead(into directives: inout Directives) {
         guard mustRead, !isReading else { return }
         (mustRead, isReading) = (false, true)
+        if isVoided {
+            known = .zero
+            directives.append(.forgetIndexes(share.group))
+        }
+        if known == .zero { isReadWhole = true }
         directives.append(.read(share.group, after: known))
     }
 
@@ -78,13 +89,14 @@ struct RevocationList: Sendable {
         // is fenced.
         guard !isStale else { return }
         guard let (through, list, epoch) = answer?.revocationsPage else {
-            (mustRead, expectsNewEpoch) = (true, false)
+            (mustRead, isReadWhole) = (true, false)
             retryAt = now + Self.retryDelay
             return
         }
+        isVoided = false
         // A recovery begins a token epoch, and this node may reach the new leader before the tables
         // tell it of the recovery. The page then continues from an index of the lost history.
-        if let epoch, let own = self.epoch, epoch != own, !expectsNewEpoch, known > .zero {
+        if let epoch, let own = self.epoch, epoch != own, !isReadWhole {
             groupRecovered()
             directives.append(.forgetIndexes(share.group))
             return beginRead(into: &directives)
@@ -98,9 +110,12 @@ struct RevocationList: Sendable {
             return beginRead(into: &directives)
         }
         if epoch != self.epoch { directives.append(.confirm(epoch, share.partitions)) }
+        // If the new epoch is a recovery's, the stream's index is from the lost history, and must
+        // not be acknowledged.
+        if isRead, let own = self.epoch, own != epoch, streamed > through { streamInterrupted() }
         self.epoch = epoch
+        isReadWhole = false
         guard !mustRead else { return beginRead(into: &directives) }
-        expectsNewEpoch = false
         known = max(known, streamed)
         directives.append(.acknowledge(known, share.group, isPeriodic: false))
         if !isRead {
@@ -119,7 +134,7 @@ struct RevocationList: Sendable {
     }
 
     /// All tokens were invalidated, so the new token epoch must be read.
-    mutating func tokensVoided() { (mustRead, expectsNewEpoch) = (true, true) }
+    mutating func tokensVoided() { (mustRead, isVoided, isReadStale) = (true, true, isReading) }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
         (acknowledgeAt, isPeriodic) = (now, false)

@@ -197,20 +197,40 @@ struct RevocationGuardTests {
         #expect(scene.tokens.epoch(of: Self.group) == TokenEpoch(5))
     }
 
-    @Test("after a failed read, a new token epoch may be a recovery's, even if one was announced")
+    @Test("a starting node reads a list of several pages once, unless a read fails")
+    func pagesAtStart() {
+        for fails in [false, true] {
+            var scene = Scene()
+            scene.tokens.readIfDue(at: scene.now)
+            scene.list(1, through: 40, isDone: false)
+            if fails {
+                scene.tokens.read(nil, of: Self.group, at: scene.now)
+                scene.tokens.readIfDue(at: scene.now + .seconds(1))
+            }
+            _ = scene.lines()
+            let page = MembershipAnswer.lastRevocations(through: LogIndex(95), TokenEpoch(5), [])
+            scene.tokens.read(page, of: Self.group, at: scene.now)
+            let expected: [String] =
+                fails
+                ? ["forget indexes", "read after i0"] : ["confirm v5", "acknowledge i95", "serve"]
+            #expect(scene.lines() == expected)
+        }
+    }
+
+    @Test("a recovery right after voiding leaves no index of the lost history in use")
     func recoveryAfterVoiding() {
         var scene = Scene()
         scene.tokens.readIfDue(at: scene.now)
         scene.list(through: 90)
-        scene.tokens.tokensVoided(in: Self.group)
-        scene.tokens.readIfDue(at: scene.now)
-        scene.tokens.read(nil, of: Self.group, at: scene.now)
-        let later: Instant = scene.now + .seconds(1)
-        scene.tokens.readIfDue(at: later)
         _ = scene.lines()
-        let page = MembershipAnswer.lastRevocations(through: LogIndex(95), TokenEpoch(5), [])
-        scene.tokens.read(page, of: Self.group, at: later)
+        scene.tokens.tokensVoided(in: Self.group)
+        scene.tokens.advanced(Self.group, through: LogIndex(99), at: scene.now)
+        scene.tokens.readIfDue(at: scene.now)
         #expect(scene.lines() == ["forget indexes", "read after i0"])
+        let page = MembershipAnswer.lastRevocations(through: LogIndex(95), TokenEpoch(5), [])
+        scene.tokens.read(page, of: Self.group, at: scene.now)
+        scene.tokens.read(page, of: Self.group, at: scene.now)
+        #expect(scene.lines() == ["confirm v5", "read after i95", "acknowledge i95"])
     }
 
     @Test("voided tokens are acknowledged only with the new epoch")
@@ -225,7 +245,8 @@ struct RevocationGuardTests {
         scene.tokens.read(
             .lastRevocations(through: LogIndex(10), TokenEpoch(5), []), of: Self.group,
             at: scene.now)
-        #expect(scene.lines() == ["read after i9", "confirm v5", "acknowledge i10"])
+        let expected = ["forget indexes", "read after i0", "confirm v5", "acknowledge i10"]
+        #expect(scene.lines() == expected)
     }
 
     // MARK: Several groups
