@@ -16,11 +16,14 @@ package struct NoticeQueue: Sendable {
         package let user: UserID
         fileprivate let destination: Int
         fileprivate let expires: Instant
+        /// When the next attempt may begin. During an attempt, when it began.
         fileprivate var due: Instant
         /// The wait after the next failure. It doubles each time.
         fileprivate var delay: Duration = .seconds(1)
         /// Whether an earlier attempt may have reached the user.
         fileprivate var mayHaveArrived = false
+        /// Whether the last attempt took `hangTime` or longer to fail.
+        fileprivate var hasHung = false
     }
 
     private struct Destination: Sendable {
@@ -29,17 +32,28 @@ package struct NoticeQueue: Sendable {
         /// One queue for each priority (`NoticeKind.rank`), the most urgent first.
         var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
         var runningCount = 0
+        /// Whether a running notice has hung before. Only one such notice runs at a time, or a few
+        /// recipients for whom the mail server hangs would keep all connections until they expire.
+        var isRetryingHung = false
         /// The end of the hook's last `Retry-After`.
         var pausedUntil: Instant?
 
         /// A hook gets two requests at a time, so that most of its connections stay free for
         /// events.
         var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
+
+        /// The position of the notice that is due first, among those of this rank that may run.
+        func next(of rank: Int) -> Int? {
+            let notices = waiting[rank]
+            return notices.indices.filter { !(isRetryingHung && notices[$0].hasHung) }
+                .min { notices[$0].due < notices[$1].due }
+        }
     }
 
     /// The most waiting notices for each destination and rank.
     package static let waitingMaximum = 1_024
     private static let delayMaximum: Duration = .seconds(60)
+    private static let hangTime: Duration = .seconds(30)
 
     private var destinations: [Destination] = []
     package private(set) var nextDeadline: Instant?
@@ -100,12 +114,15 @@ package struct NoticeQueue: Sendable {
         for index in destinations.indices where !destinations[index].isBusy {
             for rank in 0..<NoticeKind.ranksCount {
                 destinations[index].waiting[rank].removeAll { $0.expires <= now }
-                let times = destinations[index].waiting[rank].map(\.due)
-                guard let due = times.min(), let first = times.firstIndex(of: due) else { continue }
+                guard let first = destinations[index].next(of: rank) else { continue }
+                let due = destinations[index].waiting[rank][first].due
                 let start: Instant = max(due, destinations[index].pausedUntil ?? due)
                 if start <= now {
                     destinations[index].runningCount += 1
-                    return destinations[index].waiting[rank].remove(at: first)
+                    var notice = destinations[index].waiting[rank].remove(at: first)
+                    if notice.hasHung { destinations[index].isRetryingHung = true }
+                    notice.due = now
+                    return notice
                 }
                 nextDeadline = Instant.earliest(nextDeadline, start)
             }
@@ -122,12 +139,14 @@ package struct NoticeQueue: Sendable {
         -> Bool
     {
         destinations[notice.destination].runningCount -= 1
+        if notice.hasHung { destinations[notice.destination].isRetryingHung = false }
         guard let failure, !failure.isFinal else { return false }
         if failure.mayHaveArrived, notice.mayHaveArrived { return false }
         if failure.retryAfter > .zero, let name = destinations[notice.destination].hook?.name {
             postpone(hook: name, until: now + failure.retryAfter)
         }
         var notice = notice
+        notice.hasHung = notice.due + Self.hangTime <= now
         if failure.mayHaveArrived { notice.mayHaveArrived = true }
         (notice.due, notice.delay) = (now + notice.delay, min(notice.delay * 2, Self.delayMaximum))
         destinations[notice.destination].waiting[notice.kind.rank].append(notice)

@@ -57,6 +57,23 @@ struct NoticeTests {
         #expect(lines.allSatisfy { $0.count <= 78 && !$0.contains(where: \.isNewline) })
     }
 
+    @Test mutating func `mails that have hung leave a connection to the others`() throws {
+        let added = [addMail(.passwordReset), addMail(.passwordReset), addMail(.account(.logIn))]
+        try #require(added == [true, true, true])
+        let hanging = [take(), take()].compactMap { $0 }
+        let failure = DeliveryFailure(reason: "no reply")
+        for notice in hanging { queue.end(notice, with: failure, at: start + .seconds(120)) }
+        let (retried, other) = (take(after: 121), take(after: 121))
+        #expect(retried?.kind == .passwordReset)
+        #expect(other?.kind == .account(.logIn))
+        queue.end(try #require(other), with: nil, at: start + .seconds(122))
+        let during = take(after: 122)
+        #expect(during?.kind == nil)
+        queue.end(try #require(retried), with: nil, at: start + .seconds(123))
+        let after = take(after: 123)
+        #expect(after?.kind == .passwordReset)
+    }
+
     @Test func `each kind has its own rate, for an account and for a recipient`() throws {
         var rates = NoticeRates(seed: 1)
         let spellings = [address, try #require(EmailAddress("jörg@APP.example"))]
