@@ -68,6 +68,7 @@ extension GatewayInstance {
     }
 
     mutating func receive(_ bytes: Bytes, from connection: ConnectionID) {
+        guard !closes.contains(connection) else { return }
         if wasAcceptedWhileStopping(connection) { return refuseBecauseStopping(connection) }
         if let fits = exchanges.update(connection, { $0.append(bytes) }) {
             guard fits else { return close(connection) }
@@ -107,6 +108,7 @@ extension GatewayInstance {
         guard bytes.count > Self.copiedBytesMaximum else {
             return write(to: connection) { $0.writeRaw(bytes) }
         }
+        guard !closes.contains(connection) else { return }
         connections.send(bytes, to: connection, at: now.monotonic, &polls, into: &directives)
     }
 
@@ -116,6 +118,7 @@ extension GatewayInstance {
         _ kind: ClientConnection.OutputKind = .other, to connection: ConnectionID,
         _ body: (inout ByteWriter) -> Void
     ) {
+        guard !closes.contains(connection) else { return }
         connections.write(kind, to: connection, at: now.monotonic, body)
     }
 
@@ -131,6 +134,21 @@ extension GatewayInstance {
             polls.wake(connection)
         } else {
             directives.append(.close(connection))
+        }
+    }
+
+    /// Closes the next batch of `closes`, if it is due.
+    mutating func continueClosing() {
+        for connection in closes.takeBatch(at: now.monotonic) { finishClosing(connection) }
+    }
+
+    /// Closes a connection that waits in `closes`, and tells its client why.
+    mutating func finishClosing(_ connection: ConnectionID) {
+        guard let reason = closes.remove(connection) else { return }
+        guard sockets.contains(connection) else { return close(connection) }
+        switch reason {
+        case .restart: closeSocket(connection, .restart)
+        case .tokenRevoked: closeSocket(connection, .authenticationFailed, after: .tokenRevoked)
         }
     }
 
@@ -187,6 +205,7 @@ extension GatewayInstance {
 
     /// Does all the work of the gateway's components that is due, not only that of connections.
     mutating func handleDeadlines() {
+        continueClosing()
         connections.flushDeferred(at: now.monotonic, &polls, into: &directives)
         while let connection = connections.takeDue(at: now.monotonic) {
             handleDeadline(of: connection)

@@ -27,12 +27,12 @@ extension GatewayInstance {
         finish(relay.takeReceives())
         for connection in connections.sortedKeys {
             // An HTTP connection that is answering a request closes after its response.
-            if sockets[connection] != nil {
-                closeSocket(connection, .restart)
-            } else if exchanges[connection]?.isAnswering == false {
-                close(connection)
+            if sockets.contains(connection) || exchanges[connection]?.isAnswering == false {
+                closes.add(connection, for: .restart)
+            } else {
+                reschedule(connection)
             }
-            reschedule(connection)
         }
+        continueClosing()
     }
 }

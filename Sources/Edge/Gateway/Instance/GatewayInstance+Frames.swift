@@ -138,6 +138,7 @@ extension GatewayInstance {
     /// Starts waiting requests in order, as far as the limits allow.
     mutating func pumpFrames(_ connection: ConnectionID) {
         guard sockets.update(connection, { $0.requests.checkWaiting() }) == true else { return }
+        guard !closes.contains(connection) else { return }
         while let next = takeWaiting(of: connection) {
             start(next.frame, next.weight, on: connection)
         }

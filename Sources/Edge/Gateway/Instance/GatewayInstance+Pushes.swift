@@ -70,6 +70,7 @@ extension GatewayInstance {
     /// replace them.
     @inline(__always) mutating func canSendNow(_ connection: ConnectionID) -> Bool {
         let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
+        guard !closes.contains(connection) else { return false }
         return connections.update(connection) { $0.keepsUp(below: limit, at: now) } == true
     }
 

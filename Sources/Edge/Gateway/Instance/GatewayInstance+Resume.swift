@@ -43,6 +43,7 @@ extension GatewayInstance {
             let old = sessions.connections(of: identity.user).first(where: {
                 sessions[$0]?.id == id && sessions[$0]?.identity == identity
             }),
+            !closes.contains(old),
             let lost = sessions[old]?.sent.pushes(after: push), let session = sessions.remove(old)
         else { return false }
         sessions.add(session, as: connection)

@@ -153,6 +153,7 @@ extension GatewayInstance {
     }
 
     mutating func endSocket(_ connection: ConnectionID, code: UInt16?, reason: String) {
+        if closes.contains(connection) { return finishClosing(connection) }
         send(WebSocketEncoder.close(code: code, reason: reason), to: connection)
         close(connection)
     }

@@ -30,6 +30,7 @@ public struct GatewayInstance: Sendable {
     var connections = ConnectionTable()
     var exchanges = SlotTable<ConnectionID, HTTPSession>()
     var sockets = SlotTable<ConnectionID, SocketSession>()
+    var closes = PendingCloses()
     /// The sessions of clients that use long polling in place of a WebSocket.
     var polls = PollTable()
     /// Passes a long-polling request on to the node that has its session.
@@ -307,6 +308,7 @@ public struct GatewayInstance: Sendable {
         func consider(_ other: Instant?) {
             if let other { earliest = min(earliest ?? other, other) }
         }
+        consider(closes.nextDeadline)
         consider(gaps.nextDeadline)
         consider(polls.nextDeadline)
         consider(relay.nextDeadline)

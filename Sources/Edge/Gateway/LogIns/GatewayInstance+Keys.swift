@@ -138,7 +138,7 @@ extension GatewayInstance {
                 finish(waiting.context, .refused(error))
             }
         case .hello(let hello, let connection):
-            guard sockets.contains(connection) else { return }
+            guard sockets.contains(connection), !closes.contains(connection) else { return }
             do throws(ErrorReport) {
                 let (key, _) = try logIns.validKey(in: answer, hash: check.hash)
                 sockets.update(connection) { $0.keyName = key.name }

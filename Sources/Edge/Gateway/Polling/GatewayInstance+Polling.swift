@@ -83,7 +83,7 @@ extension GatewayInstance {
             PollTable.owns($0) && connections[$0]?.identity == request.identity
                 && sessions[$0]?.id == request.session
         }
-        guard let connection = found else {
+        guard let connection = found, !closes.contains(connection) else {
             return .refused(ErrorReport(.notFound, "the session has ended: begin a new one"))
         }
         sockets[connection]?.lastReceivedAt = now.monotonic

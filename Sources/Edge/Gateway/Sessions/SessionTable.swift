@@ -66,6 +66,12 @@ struct SessionTable: Sendable {
         return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()
     }
 
+    /// The token epoch of the session's token; nil for a server key. It is `mutating` only so that
+    /// Swift does not copy the session.
+    mutating func epoch(of connection: ConnectionID) -> TokenEpoch? {
+        sessions.update(connection) { $0.identity.epoch } ?? nil
+    }
+
     /// Whether the user has a session here, even a suspended one.
     func isPresent(_ user: UserID) -> Bool { connectionsByUser[user] != nil }
 

@@ -28,8 +28,9 @@ extension GatewayInstance {
         let partitions = gaps.accountPartitions(of: group)
         // A message group has no partitions of accounts. Any user may have a chat in it.
         for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
-            endSession(on: connection, .restart, after: nil)
+            closes.add(connection, for: .restart)
         }
+        continueClosing()
         // Check again who may see the presence of these users.
         if let partitions { presence.checkWatches(for: partitions, in: sessions) }
         end(&directives)
@@ -46,9 +47,10 @@ extension GatewayInstance {
         logIns.revoked.confirm(partitions, in: epoch)
         for connection in sessionsOfUsers(in: partitions) {
             if isPlanted(.voidedSocketsStayOpen) { break }
-            guard let own = sessions[connection]?.identity.epoch, own != epoch else { continue }
-            endSession(on: connection, .authenticationFailed, after: .tokenRevoked)
+            guard let own = sessions.epoch(of: connection), own != epoch else { continue }
+            closes.add(connection, for: .tokenRevoked)
         }
+        continueClosing()
         end(&directives)
     }
 
@@ -64,24 +66,15 @@ extension GatewayInstance {
             // A suspended session, which has lost its socket and waits for its client to return,
             // stays. It takes a valid token to resume it.
             for connection in sessions.connections(of: user) where sockets.contains(connection) {
-                closeSocket(connection, .restart)
+                closes.add(connection, for: .restart)
             }
         }
+        continueClosing()
         end(&directives)
     }
 
     private func sessionsOfUsers(in partitions: PartitionRange) -> [ConnectionID] {
         sessions.users.filter { partitions.contains(.inAccounts($0)) }
             .flatMap(sessions.connections(of:))
-    }
-
-    private mutating func endSession(
-        on connection: ConnectionID, _ code: ClientCloseCode, after report: ErrorReport?
-    ) {
-        if sessions.suspended.contains(connection) {
-            removeSession(connection)
-        } else {
-            closeSocket(connection, code, after: report)
-        }
     }
 }

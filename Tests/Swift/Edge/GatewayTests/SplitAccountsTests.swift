@@ -95,6 +95,71 @@ struct SplitAccountsTests {
         #expect(rig.closed == [ofBob])
     }
 
+    // MARK: - Many sessions at once
+
+    /// Sessions of 100 users, which is more than one batch of closes.
+    private func crowd(in rig: inout Rig) throws -> [ConnectionID] {
+        var clients: [ConnectionID] = []
+        for number in 0..<100 {
+            let client = try rig.session(Rig.user(number))
+            _ = try rig.messages(on: client)
+            clients.append(client)
+        }
+        return clients
+    }
+
+    @Test func `a socket that waits for its close gets no answer and starts nothing`() throws {
+        var rig = Rig(ofAccounts: true)
+        let clients = try crowd(in: &rig)
+        let last = try #require(clients.last)
+        let request = #"{"op":"sync","id":2}"#
+        rig.text(request, on: last)
+        try #require(rig.asked.count == 1)
+        rig.act { $0.revocationsRead(of: .allPartitions, in: TokenEpoch(5), at: $1, into: &$2) }
+        try #require(rig.closed.count == 64 && !rig.closed.contains(last))
+        rig.answer(.failed(.timeout))
+        rig.text(request, on: last)
+        rig.text(#"{"op":"ping"}"#, on: last)
+        #expect(rig.asked.isEmpty)
+        #expect(try rig.messages(on: last).isEmpty)
+        rig.pass(.milliseconds(2))
+        #expect(rig.closed == Set(clients))
+        let messages = try rig.messages(on: last)
+        #expect(messages.count == 2)
+        #expect(messages.last == .close(code: 4003, reason: ""))
+    }
+
+    @Test func `a session that waits for its close cannot be resumed`() throws {
+        var rig = Rig(ofAccounts: true)
+        _ = try crowd(in: &rig)
+        let user = Rig.user(100)
+        let old = try rig.session(user)
+        guard case .welcome(let first)? = try rig.frames(on: old).first else {
+            Issue.record("no welcome")
+            return
+        }
+        rig.act { $0.groupRecovered(Rig.group, at: $1, into: &$2) }
+        try #require(!rig.closed.contains(old))
+        let new = try rig.session(user, resume: (first.session, push: 0))
+        guard case .welcome(let second)? = try rig.frames(on: new).first else {
+            Issue.record("no welcome")
+            return
+        }
+        #expect(second.session != first.session)
+        rig.pass(.milliseconds(2))
+        #expect(rig.closed.contains(old))
+        #expect(!rig.closed.contains(new))
+    }
+
+    @Test func `the fence closes many sockets in batches`() throws {
+        var rig = Rig(ofAccounts: true)
+        let clients = try crowd(in: &rig)
+        rig.act { $0.setFenced(true, at: $1, into: &$2) }
+        #expect(rig.closed.count == 64)
+        rig.pass(.milliseconds(2))
+        #expect(rig.closed == Set(clients))
+    }
+
     // MARK: - Streams
 
     @Test func `an interruption concerns the group's own users`() throws {
