@@ -20,6 +20,8 @@ from harness.uploads import Files
 JSON = dict[str, Any]
 
 DIRECT_PER_SECOND, GROUP_PER_SECOND = 300, 10
+BURST_SECONDS, DIGESTS_SECONDS = 10, 30
+REPLIES_IN_BURST, CUSTOMERS_IN_BURST = 48, 200
 UPLOAD_BYTES = 3 << 20
 TYPING_SECONDS = READING_SECONDS = 1
 HEARTBEAT_SECONDS = 30
@@ -36,6 +38,11 @@ KINDS = {
     "group entry": "group message, at each member",
     "group mark": "read mark in a group, acknowledged",
     "notification": "last notification, with its wait of 2 s",
+    "reply": "reply in the large thread, acknowledged",
+    "reply entry": "reply, at each connected member",
+    "agent": "message to the agent, acknowledged",
+    "agent notification": "notification of the agent",
+    "digests": "`clusterctl groups --digests`",
     "page": "page",
     "list": "list",
     "search": "search",
@@ -43,6 +50,11 @@ KINDS = {
     "upload": "upload",
     "lateness": "lateness of the load itself",
 }
+
+
+def probes_count(seconds: int) -> int:
+    """The number of messages whose notifications are timed."""
+    return seconds * GROUP_PER_SECOND + seconds // BURST_SECONDS * CUSTOMERS_IN_BURST
 
 
 class Waits:
@@ -94,7 +106,9 @@ class Session(asyncio.Protocol):
         self.traffic.waits.errors["socket: closed"] += 1
 
     def send(self, **members: Any) -> None:
-        self.transport.write(nodes.frame(**members))
+        # Otherwise asyncio logs each write to a socket that a node has closed.
+        if not self.transport.is_closing():
+            self.transport.write(nodes.frame(**members))
 
     def data_received(self, data: bytes) -> None:
         data, place = self.buffer + data, 0
@@ -134,22 +148,24 @@ class Traffic:
         self.direct: list[Chat] = []
         self.groups: list[Chat] = []
         self.chats: dict[str, Chat] = {}
-        self.group_times: list[float] = []
-        self.uploaders = concurrent.futures.ThreadPoolExecutor(PATIENCE_SECONDS)
+        self.agent_chats: list[Chat] = []
+        self.thread_chat, self.thread = Chat("", [], "reply"), 0
+        # For each timed notification, its kind and when its message was sent.
+        self.probes: list[tuple[str, float]] = []
+        self.workers = concurrent.futures.ThreadPoolExecutor(PATIENCE_SECONDS)
         self.file = random.randbytes(UPLOAD_BYTES)
         # The words follow Zipf's law, so that searches meet both common and rare ones.
         self.words = ["".join(random.choices("aeioubdgklmnprst", k=7)) for _ in range(5000)]
         self.weights = list(itertools.accumulate(1 / rank for rank in range(1, 5001)))
 
-    async def connect(self, logins: list[JSON]) -> None:
+    async def connect(self) -> None:
         async def open_session(session: Session) -> None:
             address = self.cluster.address("client", session.node - 1)
             await self.loop.create_connection(lambda: session, *address)
             await asyncio.wait_for(session.welcome.wait(), PATIENCE_SECONDS)
 
-        for login in logins:
-            self.sessions.append(Session(login, self))
-            await open_session(self.sessions[-1])
+        for session in self.sessions:
+            await open_session(session)
 
     async def run(self, seconds: int) -> None:
         """Returns when all results have come, or have had the time to."""
@@ -164,7 +180,12 @@ class Traffic:
             self.upload: 1,
             self.ping: len(self.sessions) // HEARTBEAT_SECONDS + 1,
         }
-        await asyncio.gather(*(self.repeat(*pair, seconds) for pair in rates.items()))
+        counts = {action: rate * seconds for action, rate in rates.items()} | {
+            self.reply_in_burst: seconds // BURST_SECONDS,
+            self.write_to_agent: seconds // BURST_SECONDS,
+            self.ask_for_digests: max(1, seconds // DIGESTS_SECONDS),
+        }
+        await asyncio.gather(*(self.repeat(*pair, seconds) for pair in counts.items()))
         await asyncio.sleep(TYPING_SECONDS + READING_SECONDS + 3)
         end = time.monotonic() + PATIENCE_SECONDS
         while self.waits.due and time.monotonic() < end:
@@ -172,11 +193,11 @@ class Traffic:
         for key in list(self.waits.due):
             self.waits.fail(key, "did not come")
 
-    async def repeat(self, action: Callable[[int], None], rate: int, seconds: int) -> None:
+    async def repeat(self, action: Callable[[int], None], count: int, seconds: int) -> None:
         start = time.monotonic()
-        for number in range(rate * seconds):
+        for number in range(count):
             # Even steps could stay in phase with a timer of the nodes.
-            due = start + (number + random.random()) / rate
+            due = start + (number + random.random()) * seconds / count
             await asyncio.sleep(due - time.monotonic())
             self.waits.add("lateness", due, time.monotonic())
             action(number)
@@ -191,12 +212,12 @@ class Traffic:
     def text(self, words_count: int) -> str:
         return " ".join(random.choices(self.words, cum_weights=self.weights, k=words_count))
 
-    def send(self, chat: Chat, sender: Session, text: str) -> None:
+    def send(self, chat: Chat, sender: Session, text: str, **members: Any) -> None:
         message = nodes.message(text)
         for member in chat.online:
             if member is not sender:
                 self.waits.expect((message["client_id"], member.user), f"{chat.kind} entry")
-        self.request(chat.kind, sender, op="send", chat=chat.id, **message)
+        self.request(chat.kind, sender, op="send", chat=chat.id, **message, **members)
 
     def begin_typing(self, number: int) -> None:
         rounds, place = divmod(number, len(self.direct))
@@ -212,9 +233,33 @@ class Traffic:
 
     def send_to_group(self, number: int) -> None:
         chat = self.groups[number % len(self.groups)]
-        self.group_times.append(time.monotonic())
-        # The push service records the arrival of a text with this word.
-        self.send(chat, random.choice(chat.online), f"probe-{number}- {self.text(11)}")
+        self.send(chat, random.choice(chat.online), self.probe("notification"))
+
+    def probe(self, kind: str) -> str:
+        """A text whose arrival the push service records."""
+        self.probes.append((kind, time.monotonic()))
+        return f"probe-{len(self.probes) - 1}- {self.text(11)}"
+
+    def reply_in_burst(self, _: int) -> None:
+        for sender in random.choices(self.thread_chat.online, k=REPLIES_IN_BURST):
+            self.send(self.thread_chat, sender, self.text(12), thread=self.thread)
+
+    def write_to_agent(self, number: int) -> None:
+        for place in range(number * CUSTOMERS_IN_BURST, (number + 1) * CUSTOMERS_IN_BURST):
+            chat = self.agent_chats[place % len(self.agent_chats)]
+            self.send(chat, chat.online[0], self.probe("agent notification"))
+
+    def ask_for_digests(self, number: int) -> None:
+        key = "digests", number
+
+        def ask() -> None:
+            if status := self.cluster.run("clusterctl", "groups", "--digests").returncode:
+                self.loop.call_soon_threadsafe(self.waits.fail, key, f"exit status {status}")
+            else:
+                self.loop.call_soon_threadsafe(self.waits.arrive, key)
+
+        self.waits.expect(key, "digests")
+        self.workers.submit(ask)
 
     def get_page(self, _: int) -> None:
         chat = random.choice(self.direct)
@@ -247,7 +292,7 @@ class Traffic:
                 self.loop.call_soon_threadsafe(self.waits.fail, key, repr(failure))
 
         self.waits.expect(key, "upload")
-        self.uploaders.submit(transfer)
+        self.workers.submit(transfer)
 
     def ping(self, number: int) -> None:
         session = self.sessions[number % len(self.sessions)]
@@ -268,7 +313,8 @@ class Traffic:
             case "typing" if frame.get("on"):
                 self.waits.arrive(("typing", frame["chat"], frame["user"]))
             case "entry" if frame["kind"] == "message":
-                if sent := self.waits.arrive((frame["client_id"], session.user)):
+                sent = self.waits.arrive((frame["client_id"], session.user))
+                if sent and frame["chat"] in self.chats:
                     self.mark_delivered(session, self.chats[frame["chat"]], frame["seq"], sent)
             case "welcome":
                 session.welcome.set()
