@@ -253,7 +253,8 @@ class Traffic:
         key = "digests", number
 
         def ask() -> None:
-            if status := self.cluster.run("clusterctl", "groups", "--digests").returncode:
+            words = "groups", "--digests", "--timeout", str(PATIENCE_SECONDS)
+            if status := self.cluster.run("clusterctl", *words).returncode:
                 self.loop.call_soon_threadsafe(self.waits.fail, key, f"exit status {status}")
             else:
                 self.loop.call_soon_threadsafe(self.waits.arrive, key)
