@@ -20,10 +20,9 @@ extension MembershipCommand {
     /// not undo a command that came in between.
     ///
     /// Suppose that an app creates a chat under the external id `order-17`, and then deletes it.
-    /// The deletion frees the id, so a late retry would create the chat again. The same holds for
-    /// the direct chat of two users. A creation with an `Idempotency-Key` may be retried, because
-    /// the key outlasts a deletion. So may a log-out, since a later log-in never gets the removed
-    /// device's id.
+    /// The deletion frees the id, so a late retry would create the chat again. A creation with an
+    /// `Idempotency-Key` may be retried, because the key outlasts a deletion. So may a log-out,
+    /// since a later log-in never gets the removed device's id.
     public var isRepeatable: Bool {
         switch self {
         case .app(let command): command.isRepeatable

@@ -17,7 +17,7 @@ public enum PeeringDirective: Sendable {
     /// The peer has restarted: another process answers at its address.
     case replaced(NodeID)
     /// The peer's address accepted the connection, but the handshake failed. The next dial should
-    /// try another of its addresses.
+    /// try another of its addresses. Another program may have answered, or another path may work.
     case greetingFailed(NodeID, PeerChannel)
     /// This node has learnt its cluster id, or the half of it that it did not know (see
     /// `ClusterID`). It must save the id before it acts on any later directive.

@@ -9,9 +9,6 @@ import Raft
 /// flush makes the result outdated, so the leader repeats the lookup if it has applied one since.
 /// It also proposes nothing while a flush is uncommitted. So a command is applied after exactly the
 /// flushes that its lookup saw.
-///
-/// At most 8,192 commands are held, and each gets at most four lookups; beyond that they get
-/// `overloaded`.
 extension ReplicaInstance {
     /// Further commands are rejected while this many are held.
     private static var heldCommandsMaximum: Int { 8_192 }

@@ -11,9 +11,6 @@ extension ReplicaInstance {
 
     /// Begins a snapshot once the log since the last snapshot is larger than that snapshot. So the
     /// cost of snapshots stays in proportion to the cost of the log.
-    ///
-    /// A snapshot is also due after `snapshotLogEntries` entries, which bounds the replay after a
-    /// crash.
     mutating func keepSnapshotIfDue(into directives: inout [ReplicaDirective]) {
         let isDue =
             snapshots.isWanted

@@ -5,9 +5,6 @@ internal import MembershipWire
 extension MembershipMachine {
     /// For each of these users who has push notifications: the devices and settings, and what must
     /// not notify or count as unread, such as blocked senders.
-    ///
-    /// With 32 tokens of 4 KiB and all lists of chats full, a `FilteringRecipient` has about 630
-    /// kB. So one query takes 24 users, whose answer fits a frame of 16 MiB.
     func filteringRecipients(among wanted: [UserID], at now: WallTime) -> [FilteringRecipient] {
         wanted.prefix(PushRecipient.usersMaximum).compactMap { user in
             guard let recipient = pushRecipient(user, at: now), let index = index(of: user) else {

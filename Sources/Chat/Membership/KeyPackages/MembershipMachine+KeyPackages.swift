@@ -14,7 +14,8 @@ internal import Settings
 //
 // One call can cause 10,000 notices of devices. So they are counted for each user and hour, and
 // beyond the limit a device cannot fill an empty stock, which would cause more. A removal is never
-// refused.
+// refused. The call does not wait for its notices, or a log-out would need the groups of all the
+// user's chats.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
         // Snapshots of format 1 cannot hold key packages, so write the newer version from now on.

@@ -53,7 +53,8 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
     }
 
     /// The most users in one `filteringRecipients` query. The largest answer must fit one frame
-    /// between nodes.
+    /// between nodes, 16 MiB. With 32 tokens of 4 KiB and all lists of chats full, a
+    /// `FilteringRecipient` has about 630 kB.
     public static let usersMaximum = 24
     /// The most users in one `pushRecipients` query, whose answer is smaller.
     public static let unfilteredUsersMaximum = 32

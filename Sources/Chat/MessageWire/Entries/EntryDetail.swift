@@ -28,7 +28,8 @@ public enum EntryDetail: Hashable, Sendable {
     /// The content of a message in an end-to-end encrypted chat.
     indirect case ciphertext(Ciphertext)
     /// The app's check has replaced the text or `data` before the entry was added. The chat's
-    /// chain, the running hash of its entries, leaves this detail out, and a purge keeps it.
+    /// chain, the running hash of its entries, leaves this detail out, and a purge keeps it, so
+    /// that a retry with the original text is still recognised.
     case changed
     /// Consecutive replies in threads form a streak. Each reply stores where its streak begins, so
     /// that a read of the main conversation can skip the whole streak. Like `lifetime`, this detail

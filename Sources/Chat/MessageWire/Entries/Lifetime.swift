@@ -70,7 +70,8 @@ extension ChatEntry {
     }
 
     /// When a message was written, if that is before its `time`. A chat's time never decreases, so
-    /// it stays ahead after a wrong clock is set right.
+    /// it stays ahead after a wrong clock is set right. Ages count from this time, which need not
+    /// ascend within a chat. Chat lists and the archive go by `time`, because they need an order.
     public var written: WallTime? {
         guard kind == .message, let start = storedLifetime?.start, start < time else { return nil }
         return start

@@ -8,8 +8,7 @@ internal import MessageWire
 /// it, only the first does, and later ones read what was flushed since. The index is made from the
 /// files and is not replicated state, so a new leader makes its own.
 ///
-/// It has the newest three million ids; older ones are still searched in the files. It is not
-/// stored, so no merge, purge, split or backup has to carry it.
+/// It is not stored, so no merge, purge, split or backup has to carry it.
 struct FlushedIDs: Sendable {
     /// The ids of consecutive entries.
     struct Segment: Sendable {

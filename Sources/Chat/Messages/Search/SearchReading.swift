@@ -6,15 +6,13 @@ internal import MessageWire
 /// candidate is an entry that may match: a search index lists it, or it is too new to have an
 /// index. A `SearchWalk` goes through the candidates of one chat. `load` reads from the history
 /// files. For an entry that cannot be read, its `FlushedPlace` is thrown.
-///
-/// A page ends after 512 KiB of candidates and not after a time, so that simulated runs stay
-/// deterministic.
 struct SearchReading: EntryReading {
     /// An item of the heap: the next entry to look at in one chat, and the index of that chat's
     /// walk. A chat's first item is only a starting point, and need not be a candidate.
     private typealias Next = (place: EntryPlace, walk: Int, isFirst: Bool)
 
     /// A page ends once it has read this many bytes of candidates, which takes a few milliseconds.
+    /// A limit of time would make simulated runs nondeterministic.
     static let bytesMaximum = 512 << 10
 
     private let search: Search

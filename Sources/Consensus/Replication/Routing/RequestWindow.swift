@@ -18,9 +18,6 @@ import Settings
 /// 500 requests a second. Beyond 128 nodes the minimum share of 4 requests decides: 512 nodes can
 /// have 2,048 requests under way, so a leader must then store about 700 a second.
 ///
-/// The delays of disks and links enlarge a window. They count for at most 0.3 of `requestTimeout`,
-/// because an overloaded node also measures longer times.
-///
 /// `QueueModelTests` runs the routers against a leader with a fixed rate and clients that retry,
 /// with and without windows.
 struct RequestWindow: Sendable {

@@ -192,8 +192,7 @@ extension CoordinationServiceInstance {
             // Read with the connection's permissions. A client can name any path and zxid here, and
             // could otherwise find out when a protected znode was written.
             //
-            // For a znode that the client may not read, it sets the watch and sends nothing. The
-            // Java, C and Go clients send their credentials before they restore watches.
+            // The Java, C and Go clients send their credentials before they restore watches.
             let stat = try machine.stat(at: path, for: table[slot].identities)
             return stat[keyPath: field] > zxid ? .changed : .nothing
         } catch {

@@ -7,12 +7,11 @@ public import ZooKeeperWire
 // the state of a server. The texts imitate ZooKeeper's. `vitals` is what the node reports about
 // itself.
 //
-// Four-letter words need no log-in. By default, those that show sessions and paths or reset
-// statistics are not answered. The sizes in `dirs` and `conf` are those of the whole node, since
-// all its groups share one log: `logdir_size` counts the write-ahead log, `datadir_size` the
-// snapshots, history files and attachments. The node adds them up from what it knows, without a
-// look at the disk. The open descriptors in `mntr` are a second old at most, or ten seconds before
-// Linux 6.2. `srvr` and `stat` print a fixed build date, which go-zookeeper's parser demands.
+// The sizes in `dirs` and `conf` are those of the whole node, since all its groups share one log:
+// `logdir_size` counts the write-ahead log, `datadir_size` the snapshots, history files and
+// attachments. The node adds them up from what it knows, without a look at the disk. The open
+// descriptors in `mntr` are a second old at most, or ten seconds before Linux 6.2. `srvr` and
+// `stat` print a fixed build date, which go-zookeeper's parser demands.
 extension CoordinationServiceInstance {
     /// Answers a four-letter word that the directive `word` has reported, and closes the
     /// connection.

@@ -9,9 +9,7 @@ import Glibc
 /// A redirect would lead to a host that the caller has not checked. A proxy is always used as a
 /// tunnel, so that its status cannot be mistaken for the server's.
 ///
-/// This type keeps the time limit of a transfer, because libcurl does not count the wait for a free
-/// connection. `TimeLimit.silence` cannot see the last bytes of an upload leave the socket's
-/// buffer.
+/// `TimeLimit.silence` cannot see the last bytes of an upload leave the socket's buffer.
 public final class HTTPTransfers {
     /// When a transfer fails as timed out.
     public enum TimeLimit: Sendable {

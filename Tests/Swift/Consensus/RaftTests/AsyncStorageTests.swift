@@ -2,8 +2,7 @@ import Raft
 import Testing
 import Base
 
-/// Consensus pitfalls 1 to 9: messages wait until the state behind them is
-/// durable.
+/// Consensus pitfalls 1 to 9: messages wait until the state behind them is durable.
 @Suite struct AsyncStorageTests {
     private func slow(term: UInt64 = 1, log: [LogEntry] = []) -> Bench {
         var bench = Bench(term: term, log: log)
