@@ -1,13 +1,13 @@
 """Finds out which single tests a unit has passed, and which it has skipped.
 
+The names come from:
+
 - Python tests, also those of the browser and of the JavaScript package: the verbose output of
-`unittest`, in the unit's log or in a file in the folder `$ROOKERY_REPORTS`. A test with a skipped
-subtest counts as skipped.
-
+  `unittest`, in the unit's log or in a file in the folder `$ROOKERY_REPORTS`. A test with a skipped
+  subtest counts as skipped.
 - Swift tests: the file of `--xunit-output`, in that folder.
-
-- a script: lines of the log such as `caddy skipped: it is not installed`. If the last line begins
-with `skipped: `, the whole unit was skipped.
+- A script: lines of the log such as `caddy skipped: it is not installed`. If the last line begins
+  with `skipped: `, the whole unit was skipped.
 """
 
 import html

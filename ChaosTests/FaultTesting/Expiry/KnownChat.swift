@@ -7,9 +7,7 @@ import ChatWire
 ///
 /// The model computes when a message expires from its `time`, and compares that with the correct
 /// time. It knows only that a node has read its clock between the request and the answer, so it
-/// allows both outcomes for a message that expires in that interval. For example, a message expires
-/// at 10.0 s. An answer that arrives at 8.9 s must show it, and a request that begins at 10.1 s
-/// must not get it. A request from 9.5 to 10.5 s may go either way. A slow answer thus proves less
+/// allows both outcomes for a message that expires in that interval. A slow answer thus proves less
 /// but is never wrong, so real processes need no larger tolerances than simulated ones.
 ///
 /// A new retention is in doubt until an answer about the chat shows it, or the faults are over,

@@ -11,8 +11,7 @@ import ChatWire
 /// entry.
 ///
 /// A message, a page or a denial is called at its first attempt, and a change of members when the
-/// client queues it. Any other entry of the log is called with the latest accepted message before
-/// it.
+/// client queues it.
 ///
 /// After the last member has left a chat, no client can read its end; the check leaves out the
 /// answers that may depend on these entries. It covers only the time before any step that loses

@@ -8,9 +8,6 @@ import ChatWire
 /// - A device shows an edit entry with that edit's text, or with the text of a later edit.
 /// - Each amendment in a log was allowed and changed something.
 /// - Each acknowledged amendment is in force at the position that its answer named.
-///
-/// A retry of a reaction or pin that changed nothing may be stored after the position that the
-/// first answer named, but not before it.
 enum MessagesAreCurrent {
     struct Request: Sendable {
         let user: UserID

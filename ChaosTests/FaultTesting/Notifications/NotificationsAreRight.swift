@@ -7,35 +7,14 @@ import Base
 /// - Web Push gets no silent notification, and nodes obey `Retry-After`.
 /// - For a chat request, only the join or the first message must be notified. A stranger causes at
 ///   most one alert.
+/// - A notification names the token's owner, a chat of that user, and a message or invitation of
+///   somebody else. It goes to the token's receiver.
+/// - No token is notified after it has changed hands, was replaced, has ended with its log-in or
+///   was reported dead. No muted chat causes a notification.
 ///
-/// In full, each rule is followed by the cases for which it holds:
-///
-/// - A device is notified of a message, or of a later one of its chat: a token that was registered
-///   before the message and stays, if its user never reads the message, mutes the chat or shows
-///   activity on a device with a socket. A rejection counts as the end of a notification. Until the
-///   user has accepted a chat, no message of it is owed, except the first message of a direct chat
-///   that is its sender's first chat request.
-/// - A device is notified when a stranger adds its user to a group, or of a message in its place:
-///   the same tokens, if that is the stranger's only request and stays unanswered. In a plan that
-///   splits accounts, only after the faults.
-/// - A stranger's group chat notifies a device only once, and so do the stranger's friend requests:
-///   each process of a node, after the faults.
-/// - A notification names the token's owner, a chat of that user and a message or invitation of
-///   somebody else, and goes to the token's receiver.
-/// - No token is notified after it has changed hands, was replaced or has ended with its log-in,
-///   and no muted chat causes a notification: a change that was answered before the first message
-///   of a direct chat or the creation of a group, or 45 s before the request. A node may hold a
-///   notification for 15 s after three look-ups of 10 s.
-/// - No token is notified after it was reported dead: the same times, counted from 1 s after a
-///   report that came after the faults. Before that, a node may die with the report. A token that
-///   the hook calls dead holds up its chat's notifications, so the run does not end until it is
-///   removed.
-/// - A node sends nothing to a receiver before its `Retry-After` is over: each process of a node,
-///   from the turn in which it read the answer. The wait is measured with the node's own clock,
-///   which may run fast or slow.
-///
-/// No rule demands each friend request, since a node keeps it only in memory. A run must deliver
-/// one after the faults.
+/// A notification is owed only to a token that was registered before the message and stays. A
+/// rejection counts as its end. No rule demands each friend request, since a node keeps it only in
+/// memory. A run must deliver one after the faults.
 ///
 /// A user who is present on one device should get no notification on another. A lost probe of that
 /// presence may cause one anyway, so the checker demands only that some present user was spared.

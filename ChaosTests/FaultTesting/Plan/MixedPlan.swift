@@ -8,9 +8,6 @@ import Base
 /// A new plan key changes what every seed draws. So if a drawn plan has found a bug, keep it as a
 /// file in `ChaosTests/Plans`.
 ///
-/// Each row of `PlanKey.all` must say how its key is drawn. Bad days, `overload`, `secondProcess`
-/// and `backUp` are not drawn, because they need a run with few other faults.
-///
 /// A `Caller` runs the world until it is done, so two sets of scripted users cannot act together.
 /// `GrowthOperator` and `FeatureOperator` wait for no answer. Their splits, removals, upgrade and
 /// bucket therefore meet any users.

@@ -6,20 +6,18 @@ import Base
 /// It walks through all JSON of each answer, frame and event, so it also finds a text in a field
 /// that it does not know.
 ///
-/// A change, such as a block, takes time to reach all nodes. For each thing that is shown, it
-/// certainly holds in this case:
+/// A change, such as a block, takes time to reach all nodes. It certainly holds for:
 ///
-/// - a page, list, search, profile, download, report or export: it was answered before the request
-///   began.
-/// - a pushed text: it was answered before the text was written. After `resume`, also if the node
-///   had pushed its entry to anybody before `hello`, and the reader is still a member.
-/// - an entry at the hook: its entry is in the same request.
-/// - a notification: it was answered within 1.5 s of the message, because the cluster reads the
-///   message again after 2 s.
-/// - a delivery or read receipt, typing or a signal: it was answered before the first act that can
-///   have caused the frame.
-/// - `offline`: all running nodes had applied it when the message was sent.
-/// - a presence frame: it was answered before `watch`.
+/// - a page, list, search, profile, download, report or export, if it was answered before the
+///   request began;
+/// - a pushed text, if it was answered before the text was written. After `resume` it also holds if
+///   the node had pushed its entry to anybody before `hello`, and the reader is still a member;
+/// - an entry at the hook, if its own entry is in the same request;
+/// - a notification, if it was answered within `notificationDelay` of the message;
+/// - a receipt, typing or a signal, if it was answered before the first act that can have caused
+///   the frame;
+/// - `offline`, if all running nodes had applied it when the message was sent;
+/// - a presence frame, if it was answered before `watch`.
 ///
 /// Until a user may have accepted a chat, only those who may see her presence get her id in
 /// `offline`, or a delivery receipt beyond her read position. Plans with a rolling upgrade leave

@@ -4,15 +4,13 @@ public import Base
 /// `PrivacyHolds` judges their records. In a plan with `push`, `NotificationsAreRight` does.
 ///
 /// A checker that only forbids would pass if nothing were shown at all. So after the faults, a last
-/// scene among friends shows each of the 18 kinds of content. A run fails if a kind never appeared;
-/// `--verbose` prints their numbers, and each act and frame of a scene after `scene N:`. The scenes
-/// do not try server keys, long polling, `accounts.reach: "shared_chat"` or the end of the day
-/// after a decline.
+/// scene among friends shows each kind of content. `--verbose` prints each act and frame after
+/// `scene N:`. The scenes do not try server keys, long polling, `accounts.reach: "shared_chat"` or
+/// the end of the day after a decline.
 ///
-/// With `push`, three last scenes show a case of each rule. A run fails if one of the 20 kinds of
-/// evidence never appeared; `--verbose` prints their numbers, and each request after `pushes` or
-/// `posts`. The run ends when all that is owed has arrived and all positions have moved, except in
-/// chats with a device that fails for ever.
+/// With `push`, three last scenes show a case of each rule. `--verbose` prints each request after
+/// `pushes` or `posts`. The run ends when all that is owed has arrived and all positions have
+/// moved, except in chats with a device that fails for ever.
 public struct Stage: Sendable {
     private static let lastScenesMaximum = 4
 

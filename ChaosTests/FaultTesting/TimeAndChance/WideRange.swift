@@ -3,9 +3,6 @@ import Base
 /// A quantity that plans with `wideRanges` draw from the whole range that real machines show.
 ///
 /// Ordinary plans draw mild and short delays, so that many faults fit into a run.
-///
-/// These values are drawn evenly over the orders of magnitude. About one spell in seven lies
-/// exactly at the limit that the manual promises.
 public enum WideRange: Sendable {
     /// From a busy SSD to a cloud volume that has used up its credits.
     case syncMilliseconds

@@ -6,9 +6,9 @@ import SystemIO
 ///
 /// A class, because it owns a process.
 ///
-/// A suite starts each `NodeProcess` itself, and fails at once if one ends unasked. A plan's
-/// `Machine` restarts its node, asks the run's parts how to launch it, and leaves the verdict to a
-/// checker. The two share only `ChildProcess`, so one class would need two modes.
+/// A suite fails at once if a process ends unasked. A plan's `Machine` restarts its node, asks the
+/// run's parts how to launch it, and leaves the verdict to a checker. The two share only
+/// `ChildProcess`, so one class would need two modes.
 final class NodeProcess {
     let files: ClusterFiles.Node
     private let program: String

@@ -10,8 +10,7 @@ import SystemIO
 /// Each call blocks until it has a definite answer, and is recorded as a `LossCall`. It is also the
 /// world in which a `Caller` runs on real processes.
 ///
-/// It records the node of each attempt, and gives up after 60 s even during faults. That ends the
-/// step, but not the run.
+/// A call gives up after `timeout` even during faults. That ends the step, but not the run.
 struct Witness {
     /// How long a call is retried.
     static let timeout = Duration.seconds(60)

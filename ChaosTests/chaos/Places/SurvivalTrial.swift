@@ -10,7 +10,7 @@ import SystemIO
 /// out of `must_not_fail`, and records for `GreenSurvives` whether every chat is served.
 ///
 /// The workload's checkers assume that no fault follows the healing. So the trial makes calls of
-/// its own, and records only their result for `GreenSurvives`.
+/// its own.
 final class SurvivalTrial: RunPart {
     private unowned let run: PlanRun
 

@@ -6,8 +6,7 @@ import SystemIO
 
 /// One run of `chaos ring`: a node leaves a cluster that serves clients, and joins again.
 ///
-/// It reads the hash ring, which assigns users to home nodes, from every node every 50 ms, so that
-/// it misses no ring epoch.
+/// It reads the hash ring from every node every 50 ms, so that it misses no ring epoch.
 ///
 /// A client of a stopping node connects to any other node, and from there to its home node once
 /// that is known, so most clients move twice. With a slow pace, some are sent to a home node that

@@ -10,8 +10,6 @@ import Settings
 /// of the world are killed or lose power, start again, and must reach the same end. A `CatchUpRun`
 /// follows.
 ///
-/// The seed adds one incident: a received snapshot, a flipped bit, a lost file or a full disk.
-///
 /// - Each read gives the entries of the model (`PagesAreRight`).
 /// - A replica that catches up fetches at most 1.2 times what it missed (`FetchesWhatWasMissed`),
 ///   and asks a silent source for at most one file (`SilentSourceIsLeft`).

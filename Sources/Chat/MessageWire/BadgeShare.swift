@@ -7,7 +7,7 @@ public import Base
 /// The total in a silent event can itself count a message that has just come, and reading that
 /// message then causes another event. This ends with the first event that finds the chat read.
 ///
-/// A `BadgeShare` also names the chats and the blocked authors that the total has left out, so that
+/// A share also names the chats and the blocked authors that the total has left out, so that
 /// deleting their messages wakes no phone. The user's present settings cannot decide that: a badge
 /// may still count a message that was deleted just before its author was blocked.
 public struct BadgeShare: Hashable, Sendable {

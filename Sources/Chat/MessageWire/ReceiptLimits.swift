@@ -1,9 +1,9 @@
 /// The numbers of members at which a chat's delivery receipts and read receipts become less
 /// detailed.
 ///
-/// Only members who have written in the chat get summaries. Apps show receipts only beside the
-/// user's own messages, and two more frames for every reader would triple the writes that a message
-/// in a large chat causes.
+/// A member who only reads gets no summaries. Apps show receipts only beside the user's own
+/// messages, and two more frames for every reader would triple the writes that a message in a large
+/// chat causes.
 public enum ReceiptLimits {
     /// In a larger chat, clients can get summaries instead of each member's receipts. A summary
     /// tells only the highest position that any member has reached, and goes only to members who

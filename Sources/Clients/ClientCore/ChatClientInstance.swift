@@ -13,13 +13,8 @@ public import ChatWire
 /// or rejected for good; the cluster stores it once. The client reports each chat's entries to the
 /// app in order and once, even if pushes are lost or repeated.
 ///
-/// A temporary rejection delays one message. A timeout, a broken connection or `goaway` leads to
-/// another node, where all unanswered messages are sent again with the same client ids. For a
-/// `goaway` of the ring, the library's client first opens a WebSocket to the home node, and stays
-/// where it is if that fails.
-///
-/// The load test follows `.pushes`: entries are reported as they arrive, nothing is fetched, and
-/// one call to `send` costs one frame.
+/// For a `goaway` of the ring, the library's client first opens a WebSocket to the home node, and
+/// stays where it is if that fails.
 public struct ChatClientInstance: Sendable {
     enum Link: Sendable {
         case idle

@@ -11,11 +11,9 @@ import ChatWire
 /// A cluster that was restored from a backup has lost its newest entries, and gives their numbers
 /// to new ones. Suppose that the client has reported a chat up to entry 50, and the backup ends at
 /// 47. The client must not drop the new 48 as a duplicate. So in a new session, a chat reports
-/// nothing until its position is confirmed. The list of chats usually confirms all positions at
-/// once. If it comes with `reset`, `RestoreSearch` moves each position back to the last entry that
-/// has survived, here to 47. One unavailable message group can delay the list, so a chat that gets
-/// an entry first does not wait for it: it fetches its last reported entry, and compares the
-/// digest.
+/// nothing until its position is confirmed. The list of chats usually does that, but one
+/// unavailable message group can delay it, so a chat that gets an entry first does not wait for it:
+/// it fetches its last reported entry, and compares the digest.
 struct ChatFollower: Sendable {
     struct Position: Sendable {
         /// The last reported entry.

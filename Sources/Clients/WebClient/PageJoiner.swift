@@ -7,9 +7,6 @@ public import Base
 /// must stand on one line and rename nothing, and the top-level names of all parts must differ.
 /// Imports of files that are not parts stay. A part that is named by `export * from` keeps its
 /// exports.
-///
-/// `screens.js` and `embed.js` load later and use parts of `app.js`. The joiner lets `app.js`
-/// export the names that they need, so no list of them is kept by hand.
 public struct PageJoiner: Sendable {
     /// By file name, without folders.
     private let parts: [String: [UInt8]]

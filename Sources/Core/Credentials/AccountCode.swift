@@ -7,8 +7,7 @@ public import Base
 /// that change when the code is used. So a code works only once, although the cluster does not
 /// store it.
 ///
-/// Anybody can ask for a reset code, so a code is signed and not stored, and such a request writes
-/// nothing to a log.
+/// Anybody can ask for a reset code, so such a request must write nothing to a log.
 public struct AccountCode: Sendable {
     /// The raw value is the start of the message that the HMAC covers. No token begins with the
     /// same byte, so the HMAC of a code can never pass as the signature of a token.

@@ -7,13 +7,6 @@ import Settings
 /// A client chooses the host of its Web Push subscription. Where `push.hostsAllowed` has a
 /// wildcard, the client can name a host that does not exist or never answers. That must not pause
 /// the notifications of other users.
-///
-/// A host is known if the operator has named it without a wildcard, if it is the usual one of
-/// Firefox or Safari, or if it has delivered within the last hour. The hosts of FCM and APNs, and
-/// an address for tests, are always known. Requests to the other hosts together take at most a
-/// quarter of the connections, and so does each known host. APNs gets at most 4 connections. If a
-/// request gets no answer while its host delivers another one, the failure also counts only against
-/// that device.
 struct ServiceHosts {
     private static let originsMaximum = 256
     /// For so long after a delivery a host counts as part of the service.

@@ -2,10 +2,6 @@ public import Base
 import ChatTypes
 public import Settings
 
-/// An app can ask for `data` alone, which Google does not collapse. The price is Google's limit of
-/// 100 other messages for a device that is off. `data_only` is not the default, because an app must
-/// then show its notifications itself. A `data_only` message has no section for iOS: the texts
-/// would be in it twice, and exceed the size limit.
 extension PushPost {
     /// The request to FCM (Firebase Cloud Messaging) for a push notification to an app on Android
     /// or iOS.
@@ -22,7 +18,9 @@ extension PushPost {
         ]
         if notice.options.isDataOnly {
             // The app shows the notification itself. With `notification` or a `collapse_key`, FCM
-            // would throttle and replace messages.
+            // would throttle and replace messages. The price is Google's limit of 100 such messages
+            // for a device that is off. There is no section for iOS: the texts would be in it
+            // twice, and exceed the size limit.
             message.set("data", to: strings(of: notice.membersWithTexts))
         } else {
             if let alert = notice.alert {

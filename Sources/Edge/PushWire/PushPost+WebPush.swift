@@ -1,9 +1,6 @@
 public import Base
 public import Settings
 
-/// The services take 4,096 bytes, but Mozilla promises only 2,744 for Firefox on Android, which
-/// wraps a push once more. A subscription does not reveal the system, so all of Web Push keeps to
-/// the lower limit.
 extension PushPost {
     /// The Web Push request that delivers a notification to a browser.
     ///
@@ -50,7 +47,8 @@ extension WebPushSubscription {
 }
 
 extension PushNotice {
-    /// Mozilla promises a body of only 2,744 bytes for Firefox on Android. Encryption adds 103.
+    /// Mozilla promises a body of only 2,744 bytes for Firefox on Android. Encryption adds 103. A
+    /// subscription does not reveal the system, so this holds for all of Web Push.
     private static let webPushBytesMaximum = 2_744 - 103
 
     /// The JSON that the browser's service worker gets, shortened to fit. Nil for a notice that

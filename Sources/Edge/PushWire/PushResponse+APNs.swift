@@ -1,12 +1,6 @@
 import Base
 
 /// Interprets the error responses of APNs, Apple's push service.
-///
-/// - `TooManyProviderTokenUpdates` is a limit on the provider token, so the node keeps that token
-///   and waits at least 60 s.
-/// - A refused topic fails the service, because the topic is a setting and has a route of its own.
-/// - A 5xx fails only the notice. Apple's wait of 15 minutes is for that payload, and one server
-///   that shuts down must not silence a phone for so long.
 extension PushResponse {
     /// The known values of `reason`. Only these are logged, since other text might quote a token.
     private static let apnsReasons: Set<String> = [
@@ -27,12 +21,14 @@ extension PushResponse {
         let outcome: PushAnswer.Outcome =
             switch (status, reason ?? "") {
             case (410, _): .dead
+            // The topic is a setting, and has a route of its own.
             case (_, "BadTopic"), (_, "MissingTopic"), (_, "TopicDisallowed"):
                 .serviceFailed(retryAfter: wait())
             case (_, "IdleTimeout"): .noticeFailed(retryAfter: wait())
             case (400, "BadDeviceToken"), (400, "DeviceTokenNotForTopic"): .tokenRefused
             case (_, "Forbidden"), (400, _), (404, _), (405, _), (413, _): .rejected
-            // The provider token is the credential with which the node signs in to APNs.
+            // The provider token is the credential with which the node signs in to APNs. The limit
+            // is on renewing it, so the node keeps the token and waits.
             case (_, "TooManyProviderTokenUpdates"):
                 .serviceFailed(retryAfter: wait(atLeast: .seconds(60)))
             case (429, _): .deviceFailed(retryAfter: retryAfter ?? Self.throttledWait)

@@ -3,8 +3,7 @@ public import Settings
 
 /// The HTTP response of a push service. `answer(of:)` says what it means for the notification.
 ///
-/// - A 429 fails only the device, because the limit may be that of one device. That device waits at
-///   least 60 s at FCM, and elsewhere 10 s unless `Retry-After` names a time.
+/// - A 429 fails only the device, because the limit may be that of one device.
 /// - `IdleTimeout` fails only the notice, because the next attempt has a new connection.
 /// - So do 408 and 5xx at FCM and Web Push, which answer so to single requests while they accept
 ///   all others.

@@ -13,9 +13,6 @@ import Replication
 /// of the event loop sends at most one frame to each peer and channel, unless the frame would grow
 /// too large.
 ///
-/// A frame's payload has at most 16 MiB. A section that does not fit is dropped and counted as
-/// `too_large_section`, and its request fails.
-///
 /// Work that may be a little late is deferred (`NodeInstance.mayDefer`). A deferrable request, its
 /// result and its events travel with the next frame to their node (`OutgoingFrames`), and a command
 /// joins the next append of its group.

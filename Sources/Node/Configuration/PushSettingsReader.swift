@@ -4,8 +4,7 @@ import Settings
 /// Reads the section `push`.
 ///
 /// It refuses what a service is known to refuse, such as a contact at `localhost`: an error with
-/// its line is easier to find than a phone that stays silent. `Secrets.create` always makes the Web
-/// Push key, because it may not know the configuration. Nodes read it only if Web Push is on.
+/// its line is easier to find than a phone that stays silent.
 enum PushSettingsReader {
     /// The Web Push contact in generated configuration files. Push services write to the contact if
     /// something is wrong. Its domain is reserved for examples, so no stranger gets the mail.

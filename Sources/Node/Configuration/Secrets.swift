@@ -126,6 +126,7 @@ public enum Secrets {
             try FileAccess.createFolder(directory)
             try FileAccess.expectPrivate(directory)
         }
+        // The Web Push key is always made, because the configuration may not be known.
         let names =
             [clusterFile, tokensFile, adminFile, metricsFile, file(of: .webPush)]
             + hooks.map { file(ofHook: $0.name) } + appKeys.map(file(ofApp:))

@@ -10,11 +10,8 @@ import Settings
 /// replicated. The subscriber keeps its cursor, so a new leader continues where the old one
 /// stopped.
 ///
-/// In a cluster of more than 16 nodes, the leader first looks up the nodes of each effect's
-/// readers, and builds batches only for those. While all subscribers are up to date they share one
-/// cursor, so the others cost nothing. A revocation goes to all. Reports of progress wait for other
-/// traffic there. Each node still subscribes to each group: tens of thousands of users have chats
-/// in all groups anyway.
+/// Even in a large cluster each node subscribes to each group, because tens of thousands of users
+/// have chats in all groups anyway.
 struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private struct Subscriber: Sendable {
         /// The node has all entries up to here that it needs.

@@ -28,8 +28,7 @@ public import Settings
 /// `DeliverySubscription` for each group. Membership groups stream changes of accounts in the same
 /// way. An iteration of the event loop visits only the groups that have news or a deadline.
 ///
-/// `DeliveryStreams` keeps the publishers' deadlines in a queue, and those of its subscriptions in
-/// a `DeadlineTree`, because each batch moves one.
+/// The subscriptions' deadlines are in a `DeadlineTree`, because each batch moves one.
 public struct DeliveryStreams: Sendable {
     /// What the streams want from the rest of the node, in array order.
     public enum Directive: Sendable {

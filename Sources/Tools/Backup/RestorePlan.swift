@@ -16,13 +16,8 @@ import ZooKeeperWire
 /// restore, and the directories fit together. What must differ between two restores comes from the
 /// groups' first leaders, which begin timelines.
 ///
-/// The only change to a state is that a message group loses its bucket, or gets the bucket of
-/// `--files`. Rules from before format 3 are raised to it. The coordination group gets the backup's
-/// persistent znodes, a new `/rookery` with the assignments and the partition maps, and the
-/// backup's rules without a list of ancestors.
-///
-/// Rules from before format 8 have no jump of zxids until their upgrade, so their tree begins at
-/// the backup's time in microseconds since 2020.
+/// A message group loses its bucket, or gets the bucket of `--files`. Apart from the rules, nothing
+/// else in a state changes.
 public struct RestorePlan: Sendable {
     /// A group whose snapshot was made, with what its voters' logs must say about it.
     private struct FirstSnapshot: Sendable {

@@ -3,10 +3,8 @@ import Configuration
 /// What a command needs to reach the admin ports: from the flags, else from the configuration file
 /// or the environment.
 ///
-/// `AdminAddresses` asks all addresses for the node list at once, and its nodes replace those of
-/// the configuration, so the commands need not know the difference. The other settings are then
-/// defaults: a command that depends on them calls `GlobalOptions.configuration()`, which refuses,
-/// or asks `hasFile`.
+/// Without a file, the settings are defaults. A command that depends on them calls
+/// `GlobalOptions.configuration()`, which refuses, or asks `hasFile`.
 struct ClusterAccess {
     /// The configuration file's content, or the defaults if there is no file.
     let configuration: ClusterConfiguration

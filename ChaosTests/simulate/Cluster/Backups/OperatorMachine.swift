@@ -40,6 +40,8 @@ final class OperatorMachine<Script: Caller>: BackupEnvironment where Script.Worl
             script.cluster.recordLine(line)
         }
         script.cluster.tally.count("BackupsOpen")
+        // Groups that are captured within the hold must agree on which cross-partition commands
+        // have been sent and applied.
         if manifest.membershipGroups.count > 1 { script.cluster.tally.count("BackupsFitTogether") }
         guard transfer.misfitsInHoldCount == 0 else {
             throw Violation("BackupsFitTogether", "commands between groups have passed the hold")

@@ -6,7 +6,7 @@ import LogStorage
 /// A folder on the operator's machine, for the real code of `backup` and `restore`. Each call is
 /// made of the disk's single writes, so that the command can be stopped between any two.
 ///
-/// `VirtualFolder` has no locks and no subfolders, and repeats the five steps of `Folder.replace`.
+/// It has no locks and no subfolders, and repeats the five steps of `Folder.replace`.
 /// `VirtualSeries` stands in for `BucketTarget`, which connects a backup to the S3 client.
 /// `Tests/Nodes` runs those, and the upload of `group recover`.
 final class VirtualFolder: BackupDisk {

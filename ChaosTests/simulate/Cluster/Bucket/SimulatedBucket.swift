@@ -3,14 +3,9 @@ import FaultTesting
 
 /// An S3 server with faults. It can outlive a cluster, and serve a restored copy too.
 ///
-/// It refuses, throttles, hangs, acts without answering, lands writes and deletions late, returns
-/// wrong bytes, and acknowledges writes that it drops. The kinds of faults and their probability
-/// change during a run.
-///
-/// A leader deletes each object twice, a day apart, in case an earlier leader's upload lands after
-/// the first deletion. It assumes that no write is a whole day late. In the simulator, files turn
-/// cold within seconds, and that day takes 3 s. So changes land up to 2 s late, and the bucket
-/// refuses a write that comes over 2 s after the object's first deletion.
+/// A leader deletes each object twice, a day apart, and assumes that no write is later than that.
+/// In the simulator, that day takes 3 s. So changes land up to 2 s late, and the bucket refuses a
+/// write that comes over 2 s after the object's first deletion.
 ///
 /// In a trace, each request to the bucket has a line with `bucket:`, its result and its fault.
 /// Search for the digits of an attachment's id to follow one file.

@@ -13,9 +13,6 @@ import HTTPWire
 /// - *CursorsMissNothing*: a list tells each change of the user since its cursor.
 /// - *UpdatesAreToldOnce*: a session hears of no more changes of a friendship than there were.
 /// - *RevokedTokensAreRefused*: see `RevokedTokens`.
-/// - *MajorityServes*: While a membership group has no majority, users of another one read and
-///   change their own data. They make friends and write, if the groups of their chat have a
-///   majority.
 ///
 /// They skip a pair of users that a call without an answer may still change.
 struct Acquaintances: Caller {

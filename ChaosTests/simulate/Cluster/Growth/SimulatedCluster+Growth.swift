@@ -16,10 +16,8 @@ import Raft
 ///   majority.
 /// - *ShardsStay*: a node that serves clients routes by the cluster's groups, not by those in its
 ///   configuration file.
-/// - After the faults no node is leaving, no removed node runs, each parent is retired, and each
-///   group has its assigned voters. No cross-partition command waits. All inherited history files
-///   are trimmed, and no disk keeps a file of a retired group that no replica reads
-///   (`WorkCompletes`).
+/// - *WorkCompletes*: after the faults no node is leaving, each parent is retired, each group has
+///   its assigned voters, and no node keeps a `leftover`.
 extension SimulatedCluster {
     /// Follows the changes that the node knows of. Call it after each turn, before the checks of
     /// Raft.

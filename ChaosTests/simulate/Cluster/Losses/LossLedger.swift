@@ -15,9 +15,8 @@ import ZooKeeperWire
 /// - *KeysAwaitConfirmation*: A restored or recovered membership group refuses a key until the
 ///   operator confirms it, and accepts it afterwards.
 ///
-/// These checkers do not end the run, so one seed can show several kinds of fault. Plans with wrong
-/// clocks have no ZooKeeper client in their rounds, because zxids jump by the time that has passed.
-/// A cluster that begins anew on empty disks may give out the old ids.
+/// Plans with wrong clocks have no ZooKeeper client in their rounds, because zxids jump by the time
+/// that has passed.
 struct LossLedger: Sendable {
     enum Kind: String, Sendable {
         case user, device, chat, report

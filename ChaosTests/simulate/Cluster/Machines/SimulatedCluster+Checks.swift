@@ -17,17 +17,8 @@ struct CommittedConfiguration: Sendable {
 /// A majority holds every committed entry durably, and replicas that have applied the same entries
 /// have the same state.
 ///
-/// Each node also runs `checkInvariants` of Raft, the state machines, the history store and the
-/// tables. Most compare an index or a counter with the data that it follows from. The digests of
-/// states do not cover indexes and counters, and a wrong one may not show in any answer for a long
-/// time. So the other checkers would miss it.
-///
-/// - If a second process starts with the id of a running node, no node of the cluster sends it Raft
-///   messages, and it logs why it is turned away (`OneProcessTakesPart`).
-///
-/// At the end, no client whose clock is right is refused because of its time
-/// (`RightClocksMayWrite`), and every node tells clients the right time (`TimeIsAgreed`). With
-/// `wrongClockMinutes`, each node that serves must do that during the faults too, within a minute.
+/// Each node also runs `checkInvariants`, because the digests of states do not cover indexes and
+/// counters, and a wrong one may not show in any answer for a long time.
 extension SimulatedCluster {
     /// Checks the replicas that a node's turn has changed.
     mutating func observe(_ node: Int) {

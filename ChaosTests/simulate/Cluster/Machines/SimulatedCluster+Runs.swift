@@ -19,14 +19,8 @@ struct RunLedger: Sendable {
     var abandoned: [FileName] = []
 }
 
-/// Faults and checks of history files and attachment parts.
-///
-/// - History files of the same name have the same bytes on all nodes (`RunsAreEqual`).
-/// - A node that starts has history files for all flushes of its snapshots (`RunsCoverSnapshot`),
-///   and uses none of another history (`RunsAreOwn`).
-/// - A node that starts has the attachment parts of its snapshots (`PartsCoverSnapshot`).
-/// - In the end each replica has intact history files for all its flushes, and all its attachment
-///   parts (`WorkCompletes`).
+/// Faults and checks of history files and attachment parts. No node may use a history file of
+/// another history (`RunsAreOwn`).
 extension SimulatedCluster {
     /// Damages or removes a history file or an attachment part, even while the node runs.
     ///

@@ -15,11 +15,9 @@ import Peering
 /// short and serves them first. A node's session is renewed over the bulk connections, so a long
 /// queue there fences the node, as it does a real one.
 ///
-/// When two clients have waited for 200 ms, the shell sends the node `overloadChanged`. Until no
-/// client waits any more, it passes on bytes of that age as `overdueClientReceived`, and the node
-/// refuses their messages. This rule is simpler than that of `chatnode`, which tolerates 256
-/// waiting clients. So the seeds test what a node and its clients do while it sheds load, but not
-/// when a real node begins to.
+/// Its rule for shedding load is simpler than that of `chatnode`, which tolerates 256 waiting
+/// clients. So the seeds test what a node and its clients do while it sheds load, but not when a
+/// real node begins to.
 ///
 /// Limited nodes can be busy for a second, so `MessagesArriveInTime` allows 3 s instead of 1 s.
 struct LimitedShell: Sendable {

@@ -9,7 +9,8 @@ import Settings
 /// What must hold some time after the faults.
 ///
 /// - *ChangesEnd*: each group has its assigned voters, as many as it should have, and no learner
-///   that a move has left behind.
+///   that a move has left behind. A move ends or goes back while its obstacle is there, and a
+///   repair does not wait for it. No order or repair is forgotten.
 /// - *PlacementMends*: no single move would give a group fewer voters that share a zone or a host,
 ///   and moves stop.
 /// - *GreenSurvives*: `status` exits with 0. It lists a failure domain under "must not fail" only
@@ -17,11 +18,6 @@ import Settings
 ///
 /// At rest, `status` need not exit with 0 while a node is damaged, a link is broken for good, or an
 /// operator's choice of voters counts.
-///
-/// - *ChangesEnd*: At rest each group has its assigned voters, as many as `replicas`, and no
-///   learner. A move ends or goes back while its obstacle is there, and a repair does not wait for
-///   it. A new learner, an earlier move or a new controller makes the cluster forget no order and
-///   no repair.
 extension SimulatedCluster {
     /// Longer than the controller waits before it balances.
     private static let calmTime = 7 * Nanoseconds.second

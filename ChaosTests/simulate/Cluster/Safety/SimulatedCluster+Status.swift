@@ -23,8 +23,6 @@ struct SafetyLedger: Sendable {
 /// - *OperatorIsTold*: a group without a leader for 10 s is a critical problem.
 /// - *MajorityKeepsLogs*: the logs of a majority of a group's voters are never set aside.
 /// - *LivesStayApart*: no node sends anything over a link to a node of another cluster.
-/// - *NeededVoterStays*: when a node becomes `gone`, each group in which it still votes has a
-///   majority of running voters without it.
 ///
 /// The checkers take the true voters from the running leaders, and use none of the product's
 /// arithmetic on failure domains (nodes, hosts and zones).

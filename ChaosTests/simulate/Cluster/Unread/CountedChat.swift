@@ -12,18 +12,16 @@ import FaultTesting
 ///
 /// Readers are named by their indexes in `Readers.people`.
 ///
-/// Where a count has only bounds, it may do the following. The older messages are those before the
-/// recent ones.
+/// The *older* messages are those before the recent ones. Where a count has only bounds, it may:
 ///
-/// - a message expires within 50 ms of the request: include it or not.
-/// - some of the older messages have expired, or are of a blocked user: include these, unless that
-///   holds for all of them.
-/// - a mark or a clearing lies among the older messages: include every later message that has left
-///   the recent ones; in a thread, every later entry.
-/// - the row has `unread_more`, and the member has blocked somebody: take all older messages of the
-///   main conversation or a thread as one.
-/// - the member has two newer unread threads: leave out the thread.
-/// - a call to follow had an attempt without an answer: follow a late copy of that call.
+/// - include a message that expires within 50 ms of the request, or not;
+/// - include older messages that have expired or are of a blocked user, unless all are;
+/// - include every older message after a mark or clearing that lies among them, and in a thread
+///   every later entry;
+/// - take all older messages of the main conversation or a thread as one, if the row has
+///   `unread_more` and the member has blocked somebody;
+/// - leave out a thread if the member has two newer unread ones;
+/// - obey a late copy of a call to follow that had no answer.
 struct CountedChat {
     enum Kind { case group, direct, sealed }
 

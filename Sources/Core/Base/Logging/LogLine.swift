@@ -9,9 +9,9 @@ extension Loggable {
 
 /// One line of the log, without time and node.
 ///
-/// Programs read the level, the event and the fields, people the text. No line holds the text of a
-/// message, a token or a password. Text that another program has sent must first be shortened and
-/// cleaned with `LogLine.foreign`.
+/// Programs read the level, the event and the fields, whose names never change. People read the
+/// text. No line holds the text of a message, a token or a password. Text that another program has
+/// sent must first be shortened and cleaned with `LogLine.foreign`.
 public struct LogLine: Hashable, Sendable {
     public private(set) var level: LogLevel
     /// The event's name: a module, a dot and what has happened, such as `raft.became_leader`. It

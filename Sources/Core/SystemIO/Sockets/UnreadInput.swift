@@ -5,10 +5,6 @@
 /// But it must remember that input is left.
 ///
 /// Source: epoll(7) — a short read has emptied a stream socket.
-///
-/// A client that waits in the `FairQueue` or for a thread thus needs no `epoll_ctl`, and does not
-/// keep peers out of the poll's results. A client that is paused or has used up its budget is taken
-/// out, so that its packets do not wake the node.
 public struct UnreadInput: Sendable {
     /// A read would return bytes, the end or an error.
     public private(set) var isReadable = false

@@ -11,8 +11,8 @@ import MessageWire
 /// message may have been deleted or the user may have left the chat. So this type asks the places
 /// whether they show the attachment to the user now. It asks each message group once at most.
 ///
-/// If more than two chats have the file, those in partitions without a chat of the user are left
-/// out. So the number of questions does not grow with the chats that others have sent it to.
+/// The number of questions must not grow with the chats that others have sent the file to, so it
+/// leaves out those in partitions without a chat of the user.
 struct AttachmentAccess: Sendable {
     enum Progress {
         case ask(ClusterRequest)

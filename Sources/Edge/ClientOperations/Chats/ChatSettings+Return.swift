@@ -9,7 +9,7 @@ public import MessageWire
 /// change the account. Only the chat's row in the chat list shows that message, so the gateway
 /// compares the two.
 ///
-/// Chat lists and unread totals compare them when they are read, so a send writes nothing more. The
+/// Chat lists and unread totals do that when they are read, so a send writes nothing more. The
 /// stored time is that of the chat's newest entry and not that of a clock, because the clocks of
 /// two groups may differ. Only if the chat's group is unavailable does the node use its own time.
 /// Entries can share a time, so the entry's `seq` is stored too, and a later message of the same

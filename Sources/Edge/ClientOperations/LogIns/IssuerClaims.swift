@@ -6,10 +6,6 @@ import Settings
 /// Checks the claims in a token of an identity provider (an issuer), and derives from them the
 /// user's external id, by which the account is found. Use it only after the token's signature is
 /// verified.
-///
-/// The external id is a hash of `iss` and of `sub`, or of the issuer's `subjectClaim` if that is
-/// set. The two kinds of hash never coincide, so the value of a claim cannot name the account of
-/// another user's `sub`. With `sharesUsers`, the claim's value is the external id, without a hash.
 struct IssuerClaims: Sendable {
     let issuer: IssuerSettings
     let token: SignedClaims

@@ -4,11 +4,6 @@ import MembershipWire
 
 /// A JSON Web Token that names a user, after its signature and claims were checked. It comes from
 /// the app's server, or from an identity provider (an issuer).
-///
-/// The ids that a node derives for an issuer have the form `issuer:` and 64 characters. An app that
-/// knows an employee's `sub` could compute that id, sign an assertion for it, and log in as the
-/// employee. So `VerifiedAssertion` refuses an id of this form unless the node itself has derived
-/// it.
 struct VerifiedAssertion: Sendable {
     enum IDSource {
         /// The id is used as the signer has written it. That holds for the app's server, and for an

@@ -9,11 +9,6 @@ import Settings
 
 /// Searches the texts of the user's chats, or of one chat. A user can *clear* a chat, which hides
 /// its entries up to some `seq` from that user. Hits among these entries are left out.
-///
-/// A search must drop the hits that the user has cleared, which takes a look-up of the user's chat
-/// list. With more than eight message groups, that look-up comes first, because it also says which
-/// groups to ask. With eight or fewer, the search asks all groups first, and needs no look-up if
-/// there are no hits.
 struct SearchMessages: Operation {
     static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(

@@ -6,8 +6,8 @@ public import Settings
 
 /// The push services to which this node sends, as far as clients must know them.
 ///
-/// `PushOffer` refuses a subscription that the node would never send to, while the client can still
-/// be told why. The membership group cannot check that, because the settings of nodes may differ.
+/// The node checks a subscription while the client can still be told why it is refused. The
+/// membership group cannot check it, because the settings of nodes may differ.
 public struct PushOffer: Sendable {
     /// The answer to `GET /v1/push`.
     let answer: PushProviders

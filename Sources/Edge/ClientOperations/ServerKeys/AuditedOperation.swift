@@ -9,14 +9,11 @@ import MembershipWire
 /// Wraps an operation, and adds its outcome to the audit log. Nothing is recorded if the call was
 /// refused, or if the user or chat that it should create existed already.
 ///
-/// An `AuditedAct` has the route, its ids and a few fields of the body that contain no user's text.
-/// It has no actor: the gateway adds that, so no operation can name the wrong one.
+/// An `AuditedAct` has no actor: the gateway adds that, so no operation can name the wrong one.
 ///
-/// The log keeps 10,000 entries of moderators, so ordinary use must not fill it. Two calls serve
-/// both moderation and ordinary use, and set `isOwnAffair` for the latter: `RemoveMember` when a
-/// member leaves, and `EditGroup` for the expiry of a direct chat. A moderator's call that finds
-/// nothing to change sets `hasChangedNothing`. It is still recorded, as `unchanged`, because an
-/// earlier attempt may have made the change without leaving an entry.
+/// The log keeps 10,000 entries of moderators, so ordinary use must not fill it (`isOwnAffair`). A
+/// call that finds nothing to change is still recorded, because an earlier attempt may have made
+/// the change without leaving an entry.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
     private let action: String

@@ -9,8 +9,6 @@ import MembershipWire
 ///
 /// A session does not know the rights of its key, so this wrapper asks the membership group for
 /// them. The same rule then holds for HTTP requests, WebSockets and long polling.
-///
-/// A bot's keys are stored as its devices, so without this guard any key could remove the others.
 struct KeyGuardedOperation: RunningOperation {
     private var operation: any RunningOperation
     /// The calling key; nil once it is known to have the right.

@@ -20,9 +20,8 @@ import MessageWire
 /// older. So it does no harm if it arrives twice or late. If it is lost, the next node that sees
 /// the return sends it again.
 ///
-/// `ArchiveWatch` learns a user's archived chats from the first list that the node serves after
-/// `hello`. Only for a session without such a list does it read the account, once, after the first
-/// message. It keeps nothing for users who turn out to have no such chat.
+/// Only for a session without a chat list does it read the account, once, after the first message.
+/// It keeps nothing for users without an archived chat.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
         /// For each chat that is archived until a message, the time until which the user has muted

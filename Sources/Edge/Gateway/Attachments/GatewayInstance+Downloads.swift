@@ -10,9 +10,6 @@ import MessageWire
 // connection, and an *exchange* is one request with its response. `download.head` has the
 // response's status and headers until they are sent, and `download.rest` is the range of bytes
 // still to send.
-//
-// The node fetches parts from the bucket ahead of time, unless a wait for the socket has just
-// lasted over 250 ms: the client is then too slow to gain from it.
 extension GatewayInstance {
     mutating func begin(_ download: Download, for context: RequestContext) {
         var download = download

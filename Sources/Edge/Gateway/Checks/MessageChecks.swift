@@ -12,8 +12,9 @@ import Settings
 ///        └──────────────┴────────────────┴──▶ answered
 ///
 /// The dry run asks the chat whether it would take the post, so that refused posts and retries
-/// never reach the app. `preparing` looks up mentions and attachments. It takes a *hold* on each
-/// attachment, which keeps the file from being deleted meanwhile.
+/// never reach the app, and a retry gets its first answer even while the app is down. `preparing`
+/// looks up mentions and attachments. It takes a *hold* on each attachment, which keeps the file
+/// from being deleted meanwhile.
 ///
 /// The app may answer in any order, but a sender's messages must stay in order. So each connection
 /// has a queue for each chat. The posts in a queue take their steps concurrently, but only the

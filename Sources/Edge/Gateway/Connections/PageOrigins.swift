@@ -6,11 +6,8 @@ import Settings
 /// The security rules for pages in browsers: which sites may call the API (CORS), where the
 /// cluster's own pages may connect (CSP), and the `HttpOnly` cookie with the refresh token.
 ///
-/// Until `gateway.originsAllowed` is set, every origin is served. That is safe because browsers
-/// never send a bearer token by themselves. They do send cookies, so the cookie with the refresh
-/// token needs more care. Only `POST /v1/sessions/refresh` reads it. It has `SameSite=Strict`, and
-/// the request needs an `Origin` of this cluster and a content type that forms cannot send. A
-/// log-in with an `Origin` sets the cookie only after the same checks.
+/// Browsers send cookies by themselves. So only `POST /v1/sessions/refresh` reads the cookie, which
+/// has `SameSite=Strict`, and that request needs a content type that forms cannot send.
 struct PageOrigins {
     enum Verdict {
         /// The request is served, and needs no CORS headers.

@@ -12,13 +12,6 @@ import Settings
 // known by its number on the connection. `exchanges` has each connection's `HTTPSession`. That
 // value is large, and the table's subscript copies it, so code that runs for each request uses
 // `update`.
-//
-// On a connection that stays open, a request with the same head as the one before needs no parsing
-// and no look-up until the token expires. And a connection caches its last valid token, until it
-// expires or any token is revoked.
-//
-// A node that is fenced or limits a client's rate still answers CORS preflights. Otherwise a
-// browser would hide the refusal and its delay from the page.
 extension GatewayInstance {
     var origins: PageOrigins { PageOrigins(urls: urls) }
 

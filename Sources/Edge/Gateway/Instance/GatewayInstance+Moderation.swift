@@ -8,10 +8,8 @@ import MessageWire
 
 // The audit log's entries for server keys and moderators.
 //
-// `audit(_:for:)` makes every entry for a client, and takes the actor from the `RequestContext`.
-// The context has the name of the server key in all cases: as its bot or for a user, over HTTP or
-// in a session. The field `key` of a post cannot name the actor, because it is set only if the
-// sender need not be a member.
+// The field `key` of a post cannot name the actor, because it is set only if the sender need not be
+// a member.
 extension GatewayInstance {
     /// Adds a client's act to the audit log. All such entries are made here, so the actor is always
     /// the authenticated caller.

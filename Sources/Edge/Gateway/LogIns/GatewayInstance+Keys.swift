@@ -35,9 +35,6 @@ struct KeyCheck: Sendable {
 
 // Server keys, the tokens of apps' servers. A key is only a random secret, so the gateway asks the
 // membership group for its bot and its rights.
-//
-// A connection caches the look-up for requests with the same head, until any revocation and for at
-// most a minute.
 extension GatewayInstance {
     static let onBehalfOf = "On-Behalf-Of"
     /// How long a connection reuses a key's look-up for requests with the same request line and

@@ -14,8 +14,7 @@ import MembershipWire
 /// - A network without wrong guesses does not wait.
 /// - A network that has logged in to an account waits only for its own wrong guesses there.
 ///
-/// Each node keeps its own counts in memory, at most 50,000 of them. Those with the fewest guesses
-/// are forgotten first.
+/// Each node keeps its own counts in memory. Those with the fewest guesses are forgotten first.
 struct LogInDelays: Sendable {
     /// How the delay grows.
     private struct Curve {

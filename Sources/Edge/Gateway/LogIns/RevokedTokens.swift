@@ -10,12 +10,6 @@ import MembershipWire
 ///
 /// Each membership group has its own token epoch, so the user that a token names decides in which
 /// epoch the token is verified.
-///
-/// A revocation closes the sockets of the revoked tokens with code 4003, or with 4009 if the
-/// account is disabled.
-///
-/// With `accounts.logInSecondsMaximum`, a socket also closes when the token of its `hello` expires.
-/// Without the setting the socket stays open.
 struct RevokedTokens: Sendable {
     private var byUser = HashTable<UserID, Revocation>()
     /// When each revocation arrived, oldest first.

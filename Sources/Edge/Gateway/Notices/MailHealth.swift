@@ -2,9 +2,6 @@ import Base
 
 /// Whether the mail server takes this node's mails. If not, operators see the problem
 /// `mail_failing`.
-///
-/// `MailHealth` reports refused recipients only from the third in a row, or each mistyped address
-/// would raise an alert.
 package struct MailHealth: Sendable {
     /// How long a failure is reported. It must expire, because a quiet node may send no further
     /// mail that would show that the server works again.

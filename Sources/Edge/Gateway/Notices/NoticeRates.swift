@@ -5,9 +5,9 @@ import ChatWire
 /// Limits the rates of security notices and of codes, such as those that reset a password. Each
 /// becomes a mail to somebody who may not have asked for it.
 ///
-/// `NoticeRates` limits each kind separately. Otherwise anybody could request reset codes until a
-/// user's security notices were dropped. Each e-mail address has a limit too. Hooks get reset codes
-/// and notices even beyond that limit, since several accounts of an app may share an address.
+/// Each kind has its own limit. Otherwise anybody could request reset codes until a user's security
+/// notices were dropped. Each e-mail address has a limit too. Hooks get reset codes and notices
+/// even beyond that limit, since several accounts of an app may share an address.
 package struct NoticeRates: Sendable {
     /// `burst` at once, and then one every `seconds`.
     private typealias Rate = (burst: Int, seconds: Int)

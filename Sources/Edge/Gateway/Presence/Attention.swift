@@ -10,8 +10,7 @@ import Base
 /// The time of the last sign is kept in `ClientConnection` instead, because the gateway looks that
 /// up for each `send` frame anyway.
 ///
-/// An answer to a WebSocket ping is no sign, because browsers answer pings by themselves. A `probe`
-/// pings only the sessions that were active in the last 60 seconds, and accepts only their answers.
+/// An answer to a WebSocket ping is no sign, because browsers answer pings by themselves.
 ///
 /// If it is unclear whether a mark has moved the position, the session counts as absent, which
 /// costs one needless notification.

@@ -9,14 +9,9 @@ import MessageWire
 /// receipts, so a large round needs several turns. For a summary, or with more members than
 /// `promptMembersMaximum`, at most one round begins in a second.
 ///
-/// `ChatReceipts` keeps the 64 members with the highest positions of each kind, and
-/// `ReceiptSessions` what each session was told. The two highest positions are offered to the
-/// sessions that know only lower ones, with the same privacy query as for any receipt. If a session
-/// may see neither, the next batch offers it the next two.
-///
 /// `delivered` is ranked separately from `read`. Otherwise the member that a summary names would
-/// reveal a read position that this member hides. A chat sends at most one summary a second, and a
-/// hidden read starts that pause too. So timing can show that somebody has read, but not who.
+/// reveal a read position that this member hides. A hidden read starts the pause between rounds
+/// too. So timing can show that somebody has read, but not who.
 struct ChatReceipts: Sendable {
     /// A chat's turn ends with the receipt that reaches this number of recipients.
     static let turnRecipientsMaximum = 1_024

@@ -15,9 +15,6 @@ import Settings
 /// arrives before the answer gets a `gap` in front of it.
 ///
 /// A group without a quorum is asked again every second, and delays no other group.
-///
-/// If a membership group no longer knows what a user has missed, that user's sockets are closed,
-/// and the next `sync` starts from the beginning.
 struct StreamGaps: Sendable {
     /// A request for what a user has missed of a group. Pass its answer to `answered`.
     struct Question: Sendable {

@@ -34,17 +34,10 @@ import Settings
 ///   responses are held back. So the claim of each captured use was made before all captures, and
 ///   is released after them.
 ///
-/// The hold lasts 5 s at most, and the capture of an unsplit `g1` ends it at once.
-///
-/// A second change of a chat waits for its end, and so does a call that needs a cross-partition
-/// command or uses an attachment.
-///
-/// The leader serves unwritten flushes from memory. - The leader serves unwritten flushes from
-/// memory. A flush removes entries from the state, also if a full or hanging disk has postponed the
-/// writing of their history file. So the capture takes references to those entries too, and the
-/// worker that encodes the state makes their history files, byte for byte as the disk will get
-/// them. The backup has ordinary files, and the requests are the same. The price: the node keeps up
-/// to three history files for each group in memory until the backup ends.
+/// A flush removes entries from the state, also if a full or hanging disk has postponed its history
+/// file. So the capture refers to those entries too, and the worker that encodes the state makes
+/// their files, byte for byte as the disk will get them. The price is up to three history files for
+/// each group in memory.
 package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.

@@ -56,16 +56,9 @@ package enum TableChange: Hashable, Sendable {
 ///      └───────────────────┴─────── connection lost, or no answer in time ───────┘    ▼
 ///                                                                      left ◀── leaving
 ///
-/// The fence: every second the node reads its own znode behind a barrier. The node may serve until
-/// 4 s after that request, two thirds of its session's timeout of 6 s, by its own clock. The
-/// session expires 6 s after the leader last received something, which is later. So a node that is
-/// cut off, or was stopped, has rejected its clients before others take over its users. The clock
-/// is checked before any event is handled. A node is fenced from its start until it is registered,
-/// and from the moment in which it closes its session to stop.
-///
-/// A read that is answered more than a second after the confirmation has run out proves nothing,
-/// since the session's expiry may be in the log and not yet committed. The node then attaches its
-/// session again, which the log orders with the expiry.
+/// Every second the node reads its own znode behind a barrier, and may serve until `fenceDelay`
+/// after that request, by its own clock. The clock is checked before any event is handled. A node
+/// is also fenced until it is registered, and once it closes its session.
 package struct ClusterSession: Sendable {
     /// What the session wants done, in array order.
     package enum Directive: Sendable {

@@ -17,11 +17,10 @@ import ZooKeeperWire
 /// `PassedByAddress`.
 ///
 /// Every node has a replica of the tree, as a voter where the plan says so and as a learner
-/// elsewhere (at most 7 learners while the cluster writes format 1), and serves ZooKeeper's clients
-/// from it.
+/// elsewhere, and serves ZooKeeper's clients from it.
 ///
-/// Each node, the leader too, asks through the router for an index that a quorum has confirmed, and
-/// answers from its own replica when that has applied the index.
+/// For a read, each node, the leader too, asks through the router for an index that a quorum has
+/// confirmed, and answers from its own replica when that has applied the index.
 struct CoordinationServer: Sendable {
     /// What the replica has applied, and the service does not know yet.
     enum Lag: Sendable { case nothing, entries, snapshot }

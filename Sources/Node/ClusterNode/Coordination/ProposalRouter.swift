@@ -11,11 +11,8 @@ import Settings
 /// command, so the leader sends back only failures. The stream `housekeeping` has the commands that
 /// the leader makes itself, for example to expire a session.
 ///
-/// Commands of one connection reach the log in order or not at all: after a refused command,
-/// `proposalFailed` stops its stream, and the leader refuses its later commands until
-/// `proposalsEnded` confirms that. A `proposalInTerm` reaches the log only in the term that it
-/// names, so the node can send it again to the next leader. `touches` tell the leader which
-/// sessions are alive, and `silentSessions` tells it after a transfer which were not.
+/// A `proposalInTerm` reaches the log only in the term that it names, so the node can send it again
+/// to the next leader.
 struct ProposalRouter: Sendable {
     /// Whether this node's log takes a command now.
     struct Intake: Sendable {

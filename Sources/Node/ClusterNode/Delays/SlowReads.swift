@@ -10,8 +10,7 @@ import Base
 ///
 /// A probe may hit the page cache, and a disk may be slow only under a leader's load; the verdict's
 /// growing waits bound the moves then. Nodes do not compare their reads as they do their syncs: a
-/// follower hardly reads, so it would have nothing to report. Each node judges only itself, and no
-/// message between nodes is needed.
+/// follower hardly reads, so it would have nothing to report.
 package struct SlowReads: Sendable {
     /// One slow read makes at most this many seconds count as slow. A pause of the process looks
     /// like one long read, so one read alone must not be enough to make the disk count as slow.

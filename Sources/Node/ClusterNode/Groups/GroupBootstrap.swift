@@ -11,10 +11,6 @@ import Settings
 /// tree shows whether a group exists, because a group's first leader writes its voters there. The
 /// coordination group itself is created before there is a tree, and only on an operator's order:
 /// see `NodeInstance.foundCluster`.
-///
-/// The first leader begins to write its voters as soon as it has committed them; the group does not
-/// wait for it. A node stops bootstrapping a group when it is fenced or no longer assigned, because
-/// the controller may have chosen another node to create it.
 enum GroupBootstrap {
     /// The nodes that begin with an empty replica, before they have read the coordination tree.
     /// Only the coordination group has any, and only if nothing shows that the cluster exists

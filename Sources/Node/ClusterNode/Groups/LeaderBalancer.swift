@@ -13,9 +13,6 @@ import Replication
 /// node in such a state never asks for a leadership, so a leadership stays where it is if no voter
 /// can do better. After each transfer, the group gets a pause before the next. Each decision reads
 /// a `GroupFacts`, which is what this node knows about the group and about itself.
-///
-/// A leadership can move 1 s after the first election that its node has won, and then at most every
-/// 10 s. After an operator has placed it, it stays for 10 minutes.
 package struct LeaderBalancer: Sendable {
     /// The least time between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)

@@ -28,12 +28,12 @@ import Replication
 /// themselves. The coordination group has no such protection, so it is recovered first, with all
 /// nodes stopped.
 ///
-/// The coordination group cannot order its own recovery: `chatnode --recover-coordination` does,
-/// with the term of the replica, so that the same option does nothing after a restart. A node that
-/// is connected to others first waits for two election timeouts, and refuses if it then knows a
-/// leader. A successor inherits a recovery of its parent while its assignment names the parent, and
-/// its leader then stores that recovery below its own group. A successor that has left its parent
-/// before may have other voters and a leader, so the recovery does not affect it.
+/// `chatnode --recover-coordination` names the term of the replica, so that the same option does
+/// nothing after a restart. A node that is connected to others first waits for two election
+/// timeouts, and refuses if it then knows a leader. A successor inherits a recovery of its parent
+/// while its assignment names the parent, and its leader then stores that recovery below its own
+/// group. A successor that has left its parent before may have other voters and a leader, so the
+/// recovery does not affect it.
 enum LostMajority {
     /// If the tables have a recovery that this node's replica does not know yet, tells the replica.
     static func check(_ group: GroupFacts) -> [GroupDirective] {

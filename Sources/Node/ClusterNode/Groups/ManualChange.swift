@@ -14,8 +14,6 @@ import Raft
 ///
 /// - Changes of voters need the coordination group. `add-learner` and the removal of a learner do
 ///   not, because the assignment lists no learners.
-/// - While the voters differ from the assignment, a change that needs another assignment is refused
-///   with `change_running`.
 /// - If Raft cannot begin after the write, the answer is `begun`, and a leader follows the
 ///   assignment as in any move. A demoted voter then loses its replica, except in the coordination
 ///   group.

@@ -10,16 +10,11 @@ import Replication
 /// Only the group's leader does this. It also records the actual voters in the tree once they are
 /// committed. The methods get what this node knows about the group as `GroupFacts`.
 ///
-/// A new leader's replica of the tree may lag, and still have an earlier assignment. So a leader
-/// takes a step towards the assigned voters only when that replica has the report of the present
-/// voters. It removes a dropped target's learner without that wait: at worst, the learner is added
-/// and catches up again.
-///
 /// A replica that hears from no leader asks all nodes who leads the group, and reports itself to
-/// that node. The leader adds it if an operator or the tables want it, and otherwise has it
-/// removed. So a node whose replicas were moved while it was away gives them up, even if it knows
-/// none of the present voters. If a leader adds a replica in the moment in which another has it
-/// removed, the node creates a new one as soon as the leader writes to it.
+/// that node, which keeps or removes it (`place`). So a node whose replicas were moved while it was
+/// away gives them up, even if it knows none of the present voters. If a leader adds a replica in
+/// the moment in which another has it removed, the node creates a new one as soon as the leader
+/// writes to it.
 ///
 /// A replica whose log or snapshot is damaged or missing returns under another id, and so does
 /// every replica on a wiped disk: the node reports the new id when the leader writes to the old

@@ -11,8 +11,8 @@ import Settings
 /// It judges only where the voters are placed. Other problem codes report a voter that is down or
 /// behind.
 ///
-/// The leader of each group judges where its voters are, because only nodes have the tables that
-/// explain why nothing moves.
+/// A node judges this, and not `clusterctl`, because only nodes have the tables that explain why
+/// nothing moves.
 struct PlacementReview {
     /// The symptoms of the groups that this node leads, at most one of each code for a group. The
     /// leader of the coordination group also reports if all gateways are in one place.

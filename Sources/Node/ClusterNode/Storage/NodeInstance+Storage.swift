@@ -16,19 +16,17 @@ import Settings
 /// was rolled back to an older copy. This file also decides what a node refuses while disks are
 /// full or hang.
 ///
-/// The level is `full` whenever the node refuses commands for lack of space, also if only the
-/// flushes of one group find none. With each change of voters, a leader tells `Raft` which nodes
-/// are full according to the tree, and which report a write that has hung for 4 s. Once a second,
-/// the leader of the coordination group tells the controller which nodes hang or have fallen behind
-/// in that group.
+/// The disk's level is `full` whenever the node refuses commands for lack of space, also if only
+/// the flushes of one group find none. Once a second, the leader of the coordination group tells
+/// the controller which nodes hang or have fallen behind in that group.
 ///
 /// Maintenance tells `HistoryStore` the last known space, and goes on while measurements fail or
 /// hang.
 ///
 /// A stalled node offers its groups as one with a low disk does, claims none, ignores transfers to
-/// it and campaigns last. Downloads that the node began to read itself go to the leader, and a
-/// lookup is refused after 8 s. Memory stays bounded: at most 4,096 readings wait, and the node
-/// takes no commands while its log hangs, or has grown to twice its limit because snapshots do.
+/// it and campaigns last. Downloads that it began to read itself go to the leader. To bound its
+/// memory, the node takes no commands while its log hangs, or has grown to twice its limit because
+/// snapshots do.
 extension NodeInstance {
     mutating func carryOutStorage(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(storage.takeDirectives())

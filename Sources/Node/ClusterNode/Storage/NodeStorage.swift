@@ -20,8 +20,7 @@ import Settings
 ///
 /// A node refuses to start if it is the single initial voter of a group whose log or snapshot is
 /// damaged or missing, and if its program cannot decode an undamaged snapshot, because another
-/// version may be able to. A removed replica leaves a record in the log, so that no node bootstraps
-/// the group a second time.
+/// version may be able to.
 package struct NodeStorage: Sendable {
     /// What the storage wants done, or reports, in array order.
     package enum Directive: Sendable {

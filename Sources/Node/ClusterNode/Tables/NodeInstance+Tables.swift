@@ -16,11 +16,10 @@ import ZooKeeperWire
 /// Follows the cluster's tables on every node, and writes them through this node's own ZooKeeper
 /// session.
 ///
-/// `clusterctl set` changes the table, and each node tells its replicas, whose leaders bring the
-/// change into the logs. A node accepts commands for its groups only when it has read the tables,
-/// so that the first command of a group already follows the cluster's rules.
+/// A node accepts commands for its groups only when it has read the tables, so that the first
+/// command of a group already follows the cluster's rules.
 ///
-/// `shards` in its configuration file counts only until it has read the partition map, and it
+/// `shards` in the configuration file counts only until the node has read the partition map, and it
 /// serves no client before that. The rules in the logs keep the number with which the cluster
 /// began, because the partitions of those first groups follow from it.
 extension NodeInstance {

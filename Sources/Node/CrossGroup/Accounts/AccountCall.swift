@@ -35,10 +35,8 @@ public import MembershipWire
 /// one step. The exception is a command that is refused because a list, such as a user's friends,
 /// is full. The call then removes deleted accounts from that list and retries (see `LimitReview`).
 ///
-/// A call ends if a step fails, or after 10 s: with `timeout` if it may have changed something, and
-/// otherwise with that failure. If a group splits, the router passes a step about one partition on
-/// to the successor, and the call divides any other step again. A reply that waits for the outbox
-/// then comes at once, and the calling node waits for that change at the successor.
+/// If a group splits, a reply that waits for its outbox comes at once, and the calling node waits
+/// for that change at the successor.
 public struct AccountCall: Sendable {
     public enum Request: Hashable, Sendable {
         /// Finishes when the command and all its consequences are in force.

@@ -15,37 +15,20 @@ import Settings
 /// group, and the list has only the rows that changed after it. The user's membership group adds
 /// the account's updates since the cursor, such as chats that the user has left.
 ///
-/// A list waits 0.8 s for the message groups, plus the time for which its queries may be deferred.
-/// A group that has not answered by then is left out, and keeps its part of the cursor.
+/// A group that does not answer in time is left out of a list, and keeps its part of the cursor.
 ///
 /// A row also depends on the account, of which its message group stores nothing. So some updates of
-/// the account make a list ask groups from index 0:
+/// the account make a list ask groups from index 0 (`since`). Forgotten updates do so for all
+/// groups, because a later page cannot lead to a `reset`. A group that owes all its rows and does
+/// not answer gets index 0 in the cursor.
 ///
-/// - `friend`, for all groups: a block or its end changes any count, and any later update about the
-///   same user replaces it.
-/// - `settings` of a cleared chat, for the chat's group: clearing changes its counts and its
-///   preview.
-/// - `uncleared`, unless the user has left, for the chat's group: the end of a clearing does too,
-///   and `settings` has only the new values.
-/// - `left`, if the user is a member again, for the chat's group: the account is read before the
-///   groups, so the previous list may already have brought the new row, which `removed` discards.
-/// - forgotten updates, for all groups: a later page of a list cannot lead to a `reset`.
+/// After an update `left`, the list first asks the chat's group whether the user is a member. The
+/// account cannot tell: it names only partitions, and the cross-partition command that updates them
+/// may be late.
 ///
-/// After `left`, the list first asks the chat's group whether the user is a member. The account
-/// cannot tell: it names only partitions, and the cross-partition command that updates them may be
-/// late. So a plain removal costs one more query and repeats no rows. A group that owes all its
-/// rows and does not answer gets index 0 in the cursor. A group in which the user has left the last
-/// chat is not asked, and drops out of the cursor.
-///
-/// A membership that begins between the two reads gets a row with the settings from before it:
-/// without its `request`, or with those of an earlier membership. So the account stores a
-/// `settings` update for a new request, and for the settings that a removal wipes.
-///
-/// A call that marks is answered when its command is committed. A non-member must get `not_found`,
-/// but a command has one reply. So the group refuses a command in which any mark is a non-member's,
-/// although it applies the others. The node then proposes the marks of the calls again in two
-/// halves, until the non-member's is alone. One such mark among 1,024 costs 20 further entries.
-/// Repeating a mark is harmless, because positions only grow.
+/// The account is read before the groups. A membership that begins in between gets a row with the
+/// settings from before it: without its `request`, or with those of an earlier membership. So the
+/// account stores a `settings` update for a new request, and for the settings that a removal wipes.
 public struct ChatRequests: Sendable {
     /// What `ChatRequests` wants the node to do, in array order.
     public enum Directive: Sendable {
@@ -156,6 +139,8 @@ public struct ChatRequests: Sendable {
     ///
     /// A refusal does not say which mark has caused it. So the marks for which calls wait are then
     /// proposed again in two halves, until a non-member's mark is alone and only its calls fail.
+    /// One such mark among 1,024 costs 20 further entries. Repeating a mark is harmless, because
+    /// positions only grow.
     public mutating func proposed(
         _ sent: [CollectedMark], to group: ReplicaGroupID, _ answer: ClusterResponse,
         _ partitions: PartitionMap, at now: Instant
@@ -370,6 +355,8 @@ extension ChatRequests.PendingList {
             // update makes the client discard it, so the row must be sent again.
             case .left(let chat):
                 partitions?.group(of: chat) == group && (hasRejoined[group] ?? true)
+            // Clearing a chat changes its counts and its preview. So does the end of a clearing,
+            // which `settings` cannot show, because it has only the new values.
             case .settings(let chat, let settings):
                 settings.hiddenThrough > .zero && partitions?.group(of: chat) == group
             case .uncleared(let chat): partitions?.group(of: chat) == group && !hasLeft(chat)

@@ -8,13 +8,7 @@ public import MembershipWire
 /// all nodes know of its revocation.
 ///
 /// A fenced node begins no read of a list, and discards the answer to a read that it began earlier.
-/// So a list counts only if the node was registered from the start of its read. A node that has not
-/// read a list acknowledges what that group's stream brings, because it reads the rest before it
-/// accepts a token.
-///
-/// A successor's `RevocationList` continues its parent's when the parent's stream ends, so a split
-/// refuses no token. A call that still waits at a split parent gets 300 ms, and then an unknown
-/// result. Its retry waits at the successor.
+/// So a list counts only if the node was registered from the start of its read.
 ///
 /// A recovered group gives its lost log indexes to new entries. Suppose that a node had streamed up
 /// to index 90, and the group goes on from 40. If the node acknowledged 90, the leader would answer
@@ -23,11 +17,8 @@ public import MembershipWire
 /// stream, because a read may end first. The node refuses the group's users until it has read the
 /// list.
 ///
-/// A node may reach the new leader before it reads of the recovery in the tables. From format 8 on,
-/// a recovery begins a new token epoch, which the list's last page and the acknowledgements name. A
-/// node that finds another epoch there, which the stream has not announced, also reads the whole
-/// list again. The leader ignores an acknowledgement that names another epoch than its own. In
-/// every format it ignores one beyond its own log.
+/// The leader ignores an acknowledgement that names another token epoch than its own, or an index
+/// beyond its log.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 

@@ -10,14 +10,9 @@ import Settings
 /// It keeps the answers as bytes, for a worker thread to decode. In a large cluster, decoding them
 /// takes about an election timeout.
 ///
-/// Two lists would make the reports grow with the square of the cluster:
-///
-/// - All nodes are members of `g0`. Among more than 16 nodes, a learner lists only the voters and
-///   itself. `Diagnosis` and `StopCheck` read only voters. While `g0` has no leader, `clusterctl
-///   groups` may therefore show only one of its learners.
-/// - Each report lists all planned groups, but only the list from the newest tables counts. So
-///   among more than 16 nodes, a gathering says how far its node has applied `g0`, and only peers
-///   that are further send their list.
+/// All nodes are members of `g0`, so the reports would grow with the square of the cluster. Among
+/// more than 16 nodes, a learner therefore lists only the voters and itself. While `g0` has no
+/// leader, `clusterctl groups` may then show only one of its learners.
 public struct Gathering: Sendable {
     public enum Purpose: Sendable {
         case request(MonitorRequest, ConnectionID)

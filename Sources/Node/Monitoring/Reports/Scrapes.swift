@@ -14,14 +14,9 @@ import Replication
 /// all nodes. If the list is empty, this node gathers. It is always empty on a voter and in a small
 /// cluster.
 ///
-/// - A node that does not vote in `g0` asks the voter with the lowest id that is not silent. That
-///   voter gathers, and answers all who ask in the next 5 s with the same result.
-/// - The answer is a list of `MetricSample`s, and not of problems. Its size does not depend on the
-///   cluster, and it includes `rookery_move_bytes_left`, which also needs the reports.
-/// - If the question fails, the node asks the next voter at once. It does the same after 2.5 s
-///   without an answer.
-/// - After two such time-outs, or if no voter is left, the node gathers by itself. So alerts fire
-///   even if all voters are down.
+/// The answer is a list of `MetricSample`s and not of problems, so that its size does not depend on
+/// the cluster. If the voters fail or are late, the node gathers by itself, so alerts fire even if
+/// all voters are down.
 public struct Scrapes: Sendable {
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)

@@ -15,18 +15,16 @@ import SystemIO
 ///
 /// Refusals and the lookups of retried ids take time from new messages, so an overloaded node must
 /// store each message more cheaply than a calm one, or its backlog would never shrink. It therefore
-/// works in larger batches: an iteration reads clients for 6 ms instead of 2, and a read takes 4
-/// KiB of a backlog instead of 1. It also spends less time on refusing backlogs than on refusing
-/// single messages. The fair queue prefers small reads, so the node would otherwise store messages
-/// one by one and refuse them in batches.
+/// works in larger batches. It also spends less time on refusing backlogs than on refusing single
+/// messages. The fair queue prefers small reads, so the node would otherwise store messages one by
+/// one and refuse them in batches.
 ///
 /// Reading is the smaller part of a message's work, so an overloaded node can accept more than it
 /// passes on, above all while snapshots take processor time. The excess would then wait in its
-/// router, for up to 5 s. An iteration therefore reads clients for only 0.3 ms if the last one took
-/// 15 ms or more, and at least half of the groups with commands have one that has been queued for
-/// 100 ms. The excess then stays in the sockets, where a refusing node can reject it after 200 ms.
-/// With shorter iterations or fewer queues, a leader is probably the bottleneck, and reading less
-/// would only delay messages to other groups.
+/// router, for up to 5 s. So after a long iteration, and while many groups have queued commands,
+/// the node reads less. The excess then stays in the sockets, where it can be refused. With shorter
+/// iterations or fewer queues, a leader is probably the bottleneck, and reading less would only
+/// delay messages to other groups.
 extension NodeShell {
     /// The time that an iteration spends on reading from all clients together. The read that
     /// exceeds it is the last one.

@@ -4,16 +4,12 @@ import SystemIO
 /// Lends clients' connections to other threads, the `ConnectionThreads`, which write to them or
 /// compute their TLS handshakes. Until a connection comes back, new bytes for it are held.
 ///
-/// - What the node sends to it is held, and follows in order when the transport is back. If the
-///   threads fall behind, several frames thus share one write.
-/// - Held bytes count as backlog from 64 KiB on, so the gateway's limits for slow clients bound
-///   them.
+/// - If the threads fall behind, several held frames share one write.
 /// - The connection is not read. Its input waits in the kernel, and `UnreadInput` remembers the
 ///   poll's report.
 /// - A close takes effect when the transport is back, after the held bytes. The node sends nothing
 ///   after a close. So a revoked token gets no message that was sent after the revocation was
 ///   answered, however late a thread writes.
-/// - A graceful stop waits for the writes, but not for the handshakes.
 ///
 /// A connection that waits to be read is not handed over for a write. Otherwise steady pushes could
 /// keep its requests from ever being read.

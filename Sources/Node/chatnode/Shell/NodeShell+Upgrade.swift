@@ -23,13 +23,11 @@ struct OldConnections {
 
 /// Crosses from the plain text of release 0.9 to the rules of `NodeShell+TLS`.
 ///
-/// Release 0.9 knows no pre-shared key. So a node whose disk has a format of that release dials as
-/// that release does, and trusts all networks. The stored format alone decides, and nothing is
-/// tried first, so the network cannot force a downgrade. When the format rises, the node replaces
-/// the links that it has dialled, four a second, and closes the clients that it would no longer
-/// admit. The peer port still accepts the old kinds of link, because a node that has missed
-/// `upgrade finish` learns the new format only over one. They need the cluster's secret too. The
-/// next release can delete them, together with `tls.required`, `Certificates.trust` and `misfit`.
+/// Release 0.9 knows no pre-shared key. The stored format alone decides how a node dials, and
+/// nothing is tried first, so the network cannot force a downgrade. The peer port still accepts the
+/// old kinds of link, because a node that has missed `upgrade finish` learns the new format only
+/// over one. They need the cluster's secret too. The next release can delete them, together with
+/// `tls.required`, `Certificates.trust` and `misfit`.
 extension NodeShell {
     /// A link is back long before the next review, so this node lacks only one at a time.
     private static var reviewInterval: Duration { .milliseconds(250) }

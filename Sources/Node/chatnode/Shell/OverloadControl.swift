@@ -7,10 +7,6 @@ public import Base
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
 /// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the
 /// node degrades its service, and at 2 s it begins to refuse messages.
-///
-/// The fair queue can starve a client even without an overload: after one slow read, the client may
-/// wait for seconds until the others have used as much time. So a node that is not refusing also
-/// reads overdue clients first, within the same limits of time, and accepts their messages.
 public struct OverloadControl {
     public enum Stage: Comparable, Sendable {
         case normal

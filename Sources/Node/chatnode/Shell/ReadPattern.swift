@@ -4,8 +4,8 @@
 /// A kilobyte can hold fifty requests or a hundredth of one. So reads begin small, and grow only
 /// while they are cheap. A read is *full* if it gets `nextBytes`, and otherwise *short*.
 ///
-/// Neither bytes nor time tell a flood from a backlog, so `ReadPattern` goes by whether the gateway
-/// has made requests of what was read.
+/// Neither bytes nor time tell a flood from a backlog, so this type goes by whether the gateway has
+/// made requests of what was read.
 public struct ReadPattern {
     private static let bytesMinimum = 1 << 10
     private static let bytesMaximum = 64 << 10

@@ -114,7 +114,8 @@ final class ShellConnection: Pollable {
 
     /// The events to poll for. The poll reports a client's input only once (edge-triggered). So
     /// clients that wait in the queue or for another thread can stay in the poll, and do not keep
-    /// peers out of its results.
+    /// peers out of its results. A paused or resting client is not polled for input, so that its
+    /// packets do not wake the node.
     var wantedInterest: EventPoll.Interest {
         var interest: EventPoll.Interest = port == .peer ? [] : .changesOnly
         if wantsBytes { interest.insert(.reading) }

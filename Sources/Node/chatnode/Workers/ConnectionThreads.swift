@@ -5,22 +5,19 @@ import SystemIO
 /// A TLS handshake takes as long as a hundred writes to sockets, and anybody can ask for one. So
 /// handshakes have threads of their own, and no write waits behind them.
 ///
-/// A write to a socket costs about 8 us. Waking another thread and getting its answer costs as much
-/// as several writes, and adds to the latency. So no thread owns a socket for good: the node's
-/// thread lends a connection's `Transport` for one task, and keeps the writes while they are few.
-///
-/// A quiet node, or one with few busy connections, therefore never waits for a wake-up. The busier
-/// a node is, the more writes an iteration has, and the more of them leave its thread.
+/// A write to a socket costs about 8 us, and a hand-over several times that. So no thread owns a
+/// socket for good: the node's thread lends a connection's `Transport` for one task, and keeps the
+/// writes while they are few.
 ///
 /// Reading stays on the node's thread, because it costs little compared with handling the request.
 /// So there is one poll, and one place that counts connections, keeps the time budgets and runs the
 /// `FairQueue`. `NodeInstance` knows nothing of the threads: a late write is a slow network to it.
 ///
 /// With `--test-hand-over` a node hands over single writes too, and `--connection-threads` gives it
-/// several threads on a small machine. `Tests/Nodes/test_connection_threads.py` uses both.
+/// several threads on a small machine. Use both flags for the Autobahn suite.
 ///
-/// Use both flags for the Autobahn suite too. The thread sanitizer reports accesses inside
-/// `Mutex.withLock` as races now and then, since that lock is a futex, which it does not follow.
+/// The thread sanitizer reports accesses inside `Mutex.withLock` as races now and then, since that
+/// lock is a futex, which it does not follow.
 struct ConnectionThreads {
     struct Options: Sendable {
         /// The valid values of `count`.

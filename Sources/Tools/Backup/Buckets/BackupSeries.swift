@@ -10,10 +10,8 @@ import Replication
 /// Manifests have no cluster id, so the timelines decide: a cluster continues a series only if none
 /// of its timelines after the last backup's began with a restore. `CutCheck` keeps the timelines of
 /// a cut, so one capture is compared with any number of series. A folder has no such rule, because
-/// the operator names the one backup that is to be replaced. Since a drill cannot be recognised, a
-/// command that reads a backup refuses a prefix with several series. Suppose that the real cluster
-/// backs up at 3:00, a drill restores that backup and backs up at 11:00, and the real cluster is
-/// lost at 15:00. The bucket then looks exactly as after a real restore.
+/// the operator names the one backup that is to be replaced. Since a test restore looks exactly
+/// like a real one, a command that reads a backup refuses a prefix with several series.
 public struct BackupSeries: Hashable, Sendable {
     /// The largest state of a replica group that `restoreTime` reads into memory. It skips larger
     /// ones, because its result is only shown to the operator.

@@ -6,12 +6,12 @@ import Base
 /// running backup, and a new backup supersedes the old one. The lease lasts while the nodes confirm
 /// that this backup is the running one.
 ///
-/// The nodes run one backup at a time, and confirm it before each deletion of a manifest, and of up
-/// to 16 files at once. A process checks before and after it writes its manifest that no other
-/// backup runs and that all files are there, the second time including the manifest, and otherwise
-/// deletes the manifest again. One race remains. If a process freezes between a check and its
-/// request for the whole time of another backup, that request or batch still takes effect, because
-/// S3 cannot make a request depend on another object.
+/// The nodes confirm it before each deletion of a manifest, and of up to 16 files at once. A
+/// process checks before and after it writes its manifest that no other backup runs and that all
+/// files are there, the second time including the manifest, and otherwise deletes the manifest
+/// again. One race remains. If a process freezes between a check and its request for the whole time
+/// of another backup, that request or batch still takes effect, because S3 cannot make a request
+/// depend on another object.
 public struct BackupLease {
     private let environment: any BackupEnvironment
     private let request: BackupRequest

@@ -12,11 +12,6 @@ import LogStorage
 ///
 /// Only one node has a captured state. If that node fails, or the remaining nodes lack a file, all
 /// groups are captured again. History files and parts that were already copied stay.
-///
-/// A hold can fail, for example on a node that restarts, and the backup then begins anew. If two
-/// cuts in a row have the same inconsistency, it exists in the cluster itself, as after a lost
-/// majority. `clusterctl` then reports it and keeps the backup. An inconsistency in cross-partition
-/// commands is accepted only if the second cut was taken within the hold.
 public struct BackupTransfer {
     private static let capturesMaximum = 10
 

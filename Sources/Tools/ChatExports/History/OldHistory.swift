@@ -6,9 +6,9 @@ import SystemIO
 /// service's *reader*, which parses its export, fills it. An *external* id is the id of a person or
 /// a chat in that messenger. The service `lines` is Rookery's own format of JSON lines.
 ///
-/// A public thread of Discord is first a chat with a `parent`, also in JSON lines.
-/// `OldHistory.joinThreads` moves it into its channel later, because only the cluster knows whether
-/// an earlier release has imported it as a chat.
+/// A public thread of Discord is first a chat with a `parent`, also in JSON lines. `joinThreads`
+/// moves it into its channel later, because only the cluster knows whether an earlier release has
+/// imported it as a chat.
 public final class OldHistory {
     /// The valid times, in milliseconds since 1970. Smaller times lie before 1973, and are more
     /// likely seconds.

@@ -5,8 +5,8 @@ import Configuration
 /// What has started a node, and so which commands start it again and show its log.
 ///
 /// A node cannot know how a silent node was started, so its problems suggest only commands that
-/// work everywhere. `Launcher` infers how it was started from host names and from files on this
-/// machine, which also works when no node answers, and `fitAdvice` replaces the commands.
+/// work everywhere. `fitAdvice` replaces them, from evidence on this machine that needs no answer
+/// of a node.
 public enum Launcher: Hashable, Sendable {
     /// `scripts/cluster`. `config` is its operand CONFIG, or nil for the default.
     case script(config: String?, log: String)

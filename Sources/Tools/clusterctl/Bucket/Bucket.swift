@@ -6,8 +6,7 @@ import SystemIO
 /// The objects below one prefix of an S3 bucket. After a method has thrown, do not use this object
 /// again.
 ///
-/// It has no thread, so uploads advance between the pieces that come from the nodes. One upload can
-/// take longer than the nodes wait, so it also renews the `BackupLease`.
+/// It has no thread, so uploads advance between the pieces that come from the nodes.
 final class Bucket: ObjectStore {
     struct Download {
         let key: String

@@ -14,10 +14,9 @@ import SystemIO
 /// The check downloads the objects that a node has failed to read, and a random sample of the
 /// others.
 ///
-/// A listing and a group's state have different orders, so `BucketCheck` keeps the cold parts (the
-/// attachment parts that are only in the bucket) of a batch of groups in a set: about 250,000, and
-/// the rest of the last group. If one batch has all groups, it lists the whole prefix, and
-/// otherwise each partition's folder.
+/// A listing and a group's state have different orders, so the check keeps the cold parts of a
+/// batch of groups in a set. If one batch has all groups, it lists the whole prefix, and otherwise
+/// each partition's folder.
 struct BucketCheck {
     /// A part whose object is missing, damaged, archived or unreadable.
     private typealias Flaw = (part: AttachmentPart, kind: BucketFindings.Kind)

@@ -6,15 +6,6 @@ import SystemIO
 
 /// `clusterctl status`
 ///
-/// With `--wait`, each round has the full timeout, so the command can end that much later than
-/// asked. A shorter last round would report healthy nodes as down.
-///
-/// As JSON, `status` has `healthy` (every group has a leader, no node is down), `ready` (every node
-/// serves as well), `settled` (and the preferred leaders lead, so that no leadership moves soon),
-/// `redundant` (as the exit status), and `exceptions`, a sentence for each gap in the redundancy
-/// that may close by itself. `diagnosis` is the list of `clusterctl problems`, and those that are
-/// still pending.
-///
 /// With exit status 0 the text ends with a verdict. On one machine it replaces the lines `must not
 /// fail` for a host or zone that has all nodes, because those read like errors after a first start.
 /// The JSON keeps them.

@@ -11,7 +11,7 @@ import SystemIO
 /// These states forget no erasure, unlike the audit log. A group that cannot be read is an error,
 /// so a list is never incomplete.
 ///
-/// They have no times, so a list begins at a backup or at the beginning.
+/// The states have no times, so a list begins at a backup or at the beginning.
 struct ErasureList {
     /// How long to wait for a group that has no leader.
     private static let waitMaximum = Duration.seconds(15)

@@ -9,9 +9,8 @@ import HTTPWire
 /// `chat` is the chat in the export, whose first member is its owner. `stored` is the chat in
 /// Rookery.
 ///
-/// `GroupUpdate` gives its changes the time of the entry before them. Times in a chat only rise, so
-/// that lets the messages of a later export keep their times. It also lets the next import tell its
-/// own changes from people's, which it must not undo.
+/// Its changes get the time of the entry before them, by which the next import tells them from
+/// people's.
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
