@@ -17,7 +17,9 @@ upload makes due.
 The report's last row shows how late the load itself was. If that row is high, the machine was too
 busy for the other rows to count. The longest iterations are CPU time.
 `rookery_longest_turn_seconds` also counts the time in which another process had the core, so the
-load preloads iterations.c.
+load preloads iterations.c. An iteration should stay below 8 ms. For a long one, the report names
+the innermost functions that a third of its stack samples share. Memory should be flat in the second
+half of the run.
 """
 
 import argparse

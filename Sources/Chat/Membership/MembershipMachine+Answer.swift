@@ -128,7 +128,7 @@ extension MembershipMachine {
         list.lastRecovery = restores.lastRecovery
         list.blocked = users[index].friends.blocked
         if let known, isUnchanged(index, since: known.position),
-            KnownSettings(in: list).requestsCount == known.requestsCount
+            users[index].requestsCount == Int(known.requestsCount)
         {
             (list.settings, list.values, list.hasSameSettings) = ([], [], true)
         }

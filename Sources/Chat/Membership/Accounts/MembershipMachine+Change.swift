@@ -98,7 +98,7 @@ extension MembershipMachine {
         {
             return .refused(.limitReached)
         }
-        users[index].settings[chat] = settings == ChatSettings() ? nil : settings
+        users[index].setSettings(settings, of: chat)
         if settings.mutedUntil != before.mutedUntil {
             tell(index, .muted(chat, until: settings.mutedUntil), into: &effects)
         }

@@ -152,7 +152,8 @@ extension MembershipMachine {
                 send(.leave(chat, by: user(at: index)), into: &effects)
                 continue
             }
-            let before = users[index].settings.removeValue(forKey: chat) ?? ChatSettings()
+            let before = users[index].settings[chat] ?? ChatSettings()
+            users[index].setSettings(ChatSettings(), of: chat)
             tell(index, .settings(chat, ChatSettings()), into: &effects)
             // Without the settings, history that the user had cleared is visible again.
             if before.hiddenThrough > .zero { keepForSync(.uncleared(chat), of: index) }

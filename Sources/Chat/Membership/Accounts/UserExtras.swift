@@ -15,7 +15,10 @@ public struct UserExtras: Sendable {
     /// When tokens of the user were last revoked.
     var revoked: UserState.Revoked?
     var friends = FriendList()
+    /// Add and remove them with `UserState.setSettings`, which keeps `requestsCount` right.
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
+    /// How many of `settings` have a chat request. Each chat list needs it. It is not encoded.
+    var requestsCount: Int = 0
     /// The chats that do not count towards the user's limits, ascending: direct chats with deleted
     /// accounts, and chat requests from such accounts.
     var exemptChats: [ChatID] = []
@@ -101,6 +104,7 @@ extension UserExtras: ByteCodable {
                 settings.last.map { $0.key < chat } ?? true, "settings of \(chat)")
             settings[chat] = try reader.read()
         }
+        requestsCount = settings.values.count(where: { $0.request != nil })
         (data, updates) = try reader.readFields()
     }
 

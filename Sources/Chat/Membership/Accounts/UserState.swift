@@ -78,6 +78,7 @@ struct UserState: Sendable {
         hash = Bytes()
         self.friends = FriendList()
         self.settings = SortedMap()
+        self.requestsCount = 0
         self.data = OwnData()
         self.updates = UserUpdates()
         self.privacy = UserPrivacy()
@@ -106,6 +107,13 @@ struct UserState: Sendable {
         extras[0].updates.after(index, with: extras[0].freedDepartures)
     }
 
+    /// The default settings are not stored.
+    mutating func setSettings(_ new: ChatSettings, of chat: ChatID) {
+        if extras[0].settings[chat]?.request != nil { extras[0].requestsCount -= 1 }
+        if new.request != nil { extras[0].requestsCount += 1 }
+        extras[0].settings[chat] = new == ChatSettings() ? nil : new
+    }
+
     mutating func addChat(_ chat: ChatID) {
         let index = chats.lowerBound(of: chat)
         chats.reserveOneMore()
@@ -116,7 +124,7 @@ struct UserState: Sendable {
     mutating func removeChat(_ chat: ChatID) {
         let index = chats.lowerBound(of: chat)
         if index < chats.count, chats[index] == chat { chats.remove(at: index) }
-        if extras[0].settings[chat] != nil { extras[0].settings.removeValue(forKey: chat) }
+        if extras[0].settings[chat] != nil { setSettings(ChatSettings(), of: chat) }
         directsElsewhere.remove(chat)
         endExemption(of: chat)
         position &+= 1

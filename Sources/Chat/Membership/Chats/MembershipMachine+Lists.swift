@@ -38,7 +38,9 @@ extension MembershipMachine {
             // that other request. Two users have only one direct chat, so this allows no flood.
             if peer != nil { request.isSilent = false }
             users[index].settings.reserveOneMore()
-            users[index].settings[chat, default: ChatSettings()].request = request
+            var settings: ChatSettings = users[index].settings[chat] ?? ChatSettings()
+            settings.request = request
+            users[index].setSettings(settings, of: chat)
             // Devices fetch the row of a new chat. If the chat is in another membership group, they
             // may have done so before it became a chat request here.
             let update = UserUpdate.settings(chat, users[index].settings[chat] ?? ChatSettings())

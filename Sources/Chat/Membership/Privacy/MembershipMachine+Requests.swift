@@ -293,7 +293,7 @@ extension MembershipMachine {
             return
         }
         settings.request = request
-        users[index].settings[chat] = settings == ChatSettings() ? nil : settings
+        users[index].setSettings(settings, of: chat)
         guard request == nil else { return }
         if peer(of: index, in: chat) != nil {
             effects.append(.audienceChanged(of: user(at: index), [sender]))

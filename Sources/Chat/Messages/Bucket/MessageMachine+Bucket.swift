@@ -146,8 +146,8 @@ extension MessageMachine {
         }
     }
 
-    /// A ledger for this address in which the same parts are cold as now. It visits every
-    /// attachment.
+    /// A ledger for this address in which the same parts are cold as now. It sorts all other
+    /// parts in one step, which stalls the node if there are tens of thousands.
     private func newLedger(for address: String) -> BucketLedger {
         var local: [(part: AttachmentPart, created: WallTime)] = []
         attachments.records.visitAll { _, record in

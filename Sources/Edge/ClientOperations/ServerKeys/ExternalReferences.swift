@@ -74,7 +74,7 @@ struct ExternalReferences: Sendable {
     }
 
     /// Finds the references in the path, the query and the body. It stops at the first one that is
-    /// refused, so a list of 100,000 costs no more than one just over the limit.
+    /// refused.
     init(in request: OperationRequest, to endpoint: Endpoint) throws(ErrorReport) {
         let isAllowed = request.seesExternalIDs
         var found = ExternalReferences()
@@ -155,6 +155,10 @@ struct ExternalReferences: Sendable {
             guard let text = elements[place].bytes,
                 let reference = try ExternalReference(text, to: kind, in: field)
             else { continue }
+            // No operation takes a longer list, so it is not worth copying and walking.
+            guard elements.count <= GroupRequest.membersMaximum else {
+                throw .invalidField(field, "may have \(GroupRequest.membersMaximum) ids at most")
+            }
             elements[place] = .text(String(try replace(reference)))
         }
         return value.array == nil ? elements[0] : .array(elements)

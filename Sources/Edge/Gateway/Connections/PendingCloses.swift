@@ -5,7 +5,8 @@ import Base
 ///
 /// One event can end all sessions of a node, and closing thousands in one step would stall it. So
 /// they are closed in batches. Until then, nothing is written to them, their requests are not
-/// started, and their sessions cannot be resumed.
+/// started, and their sessions can be neither suspended nor resumed. So a node may acknowledge a
+/// new token epoch before it has closed the last socket with an old token.
 struct PendingCloses: Sendable {
     enum Reason: Sendable { case restart, tokenRevoked }
 

@@ -13,6 +13,7 @@ extension GatewayInstance {
     /// The client has closed the connection, or lost it. Call this before the connection is
     /// forgotten.
     mutating func suspendSession(of connection: ConnectionID) {
+        guard !closes.contains(connection) else { return }
         // A client that moves to another node will not resume here.
         guard connections[connection]?.isOpen == true, let user = sessions[connection]?.user,
             sockets[connection]?.relocation.isLeaving(at: now.monotonic) != true,

@@ -25,9 +25,9 @@ public import MembershipWire
 ///
 /// A node may reach the new leader before it reads of the recovery in the tables. From format 8 on,
 /// a recovery begins a new token epoch, which the list's last page and the acknowledgements name. A
-/// node that finds another epoch there, which the stream has not announced, also reads the whole
-/// list again. The leader ignores an acknowledgement that names another epoch than its own. In
-/// every format it ignores one beyond its own log.
+/// node that finds another epoch there also reads the whole list again, unless it has just done so.
+/// The leader ignores an acknowledgement that names another epoch than its own. In every format it
+/// ignores one beyond its own log.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 

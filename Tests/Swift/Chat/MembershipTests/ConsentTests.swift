@@ -55,9 +55,13 @@ struct ConsentTests {
         let known = KnownSettings(in: before)
         let same = try #require(try list(in: registry, known: known))
         #expect(same.hasSameSettings)
+        let restored = try list(in: try registry.restored(), known: known)
+        #expect(restored?.hasSameSettings == true)
         _ = try registry.apply(answered(1))
         let after = try #require(try list(in: registry, known: known))
         #expect(before.settings == [first] && after.settings.isEmpty && !after.hasSameSettings)
+        let again = try list(in: registry, known: KnownSettings(in: after))
+        #expect(again?.hasSameSettings == true)
     }
 
     @Test("a late answer does not accept a later addition")

@@ -217,6 +217,25 @@ struct AmendmentRuleTests {
         #expect(try group.shownReactions(of: 2, to: 3).count == 21)
     }
 
+    @Test(arguments: [false, true])
+    func `of many users' emojis the most popular are shown, one for each user first`(
+        isShared: Bool
+    ) throws {
+        var group = TestGroup(upgrading: try TestGroup(users: Array(1...50)))
+        _ = try group.post(by: 1)
+        // The emojis 0 to 19 have two users each. Those of 19 may be the same as those of 0.
+        for number: UInt64 in 0..<20 {
+            let first: UInt64 = isShared && number == 19 ? 2 : 2 + 2 * number
+            for user in [first, first + 1] {
+                _ = try group.amend(2, .react(emoji: Bytes("\(number)"), isOn: true), by: user)
+            }
+        }
+        _ = try group.amend(2, .react(emoji: "+", isOn: true), by: 50)
+        let shown = try group.shownReactions(of: 2).map(\.emoji)
+        let last: Bytes = isShared ? "+" : "19"
+        #expect(shown.count == 20 && shown.last == last)
+    }
+
     // MARK: Moderators
 
     @Test(arguments: [false, true])

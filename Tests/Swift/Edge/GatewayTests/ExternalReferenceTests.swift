@@ -40,6 +40,21 @@ struct ExternalReferenceTests {
         }
     }
 
+    @Test("a list that is too long for any operation is refused before a look-up")
+    func longList() throws {
+        var rig = Rig()
+        let client = rig.connect()
+        let members = [String](repeating: #""ext:a""#, count: 10_001).joined(separator: ",")
+        let body = #"{"kind":"group","members":[\#(members)]}"#
+        try rig.request(.post, "/v1/chats", body: body, token: Self.token, on: client)
+        rig.answer(Self.key)
+        #expect(rig.asked.isEmpty)
+        let response = try rig.response(on: client)
+        let report = try JSONValue.parse(response?.body ?? Bytes())
+        #expect(report["code"]?.string == "invalid_field")
+        #expect(report["field"]?.string == "members")
+    }
+
     @Test("no id is looked up for a wrong key")
     func wrongKey() throws {
         var rig = Rig()

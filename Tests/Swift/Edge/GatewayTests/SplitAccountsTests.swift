@@ -129,7 +129,8 @@ struct SplitAccountsTests {
         #expect(messages.last == .close(code: 4003, reason: ""))
     }
 
-    @Test func `a session that waits for its close cannot be resumed`() throws {
+    @Test(arguments: [false, true])
+    func `a session that waits for its close cannot be resumed`(fallsSilent: Bool) throws {
         var rig = Rig(ofAccounts: true)
         _ = try crowd(in: &rig)
         let user = Rig.user(100)
@@ -138,8 +139,11 @@ struct SplitAccountsTests {
             Issue.record("no welcome")
             return
         }
+        // Its heartbeat is then overdue while it waits, which suspends other sessions.
+        if fallsSilent { rig.clock += Duration.seconds(80).nanoseconds }
         rig.act { $0.groupRecovered(Rig.group, at: $1, into: &$2) }
         try #require(!rig.closed.contains(old))
+        if fallsSilent { rig.pass(.zero) }
         let new = try rig.session(user, resume: (first.session, push: 0))
         guard case .welcome(let second)? = try rig.frames(on: new).first else {
             Issue.record("no welcome")
