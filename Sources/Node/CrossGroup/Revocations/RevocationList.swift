@@ -17,8 +17,11 @@ public import MembershipWire
 /// stream, because a read may end first. The node refuses the group's users until it has read the
 /// list.
 ///
-/// The leader ignores an acknowledgement that names another token epoch than its own, or an index
-/// beyond its log.
+/// A node may reach the new leader before it reads of the recovery in the tables. From format 8 on,
+/// a recovery begins a new token epoch, which the list's last page and the acknowledgements name. A
+/// node that finds another epoch there also reads the whole list again, unless it has just done so.
+/// The leader ignores an acknowledgement that names another epoch than its own. In every format it
+/// ignores one beyond its own log.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 
