@@ -118,8 +118,8 @@ extension ChatClientInstance {
             // The entry is large, so the push has only a preview. Fetch the whole entry.
             return didLearn(entry.seq, of: entry.chat, at: now, into: &directives)
         }
-        report(
-            follower.receive(entry, start: start(before: entry.seq)), of: entry.chat, &directives)
+        let position = start(before: entry.seq)
+        Self.report(follower.receive(entry, start: position), of: entry.chat, &directives)
         catchUp(at: now.monotonic, into: &directives)
     }
 
@@ -129,7 +129,8 @@ extension ChatClientInstance {
         into directives: inout [ChatClientDirective]
     ) {
         guard settings.following != .pushes else { return }
-        follower.learn(head: head, of: chat, start: start(before: head))
+        let position = start(before: head)
+        follower.learn(head: head, of: chat, start: position)
         catchUp(at: now.monotonic, into: &directives)
     }
 
@@ -141,7 +142,9 @@ extension ChatClientInstance {
         return SequenceNumber(seq.rawValue - 1)
     }
 
-    private func report(
+    /// Static, because a method's `self` is copied before its arguments are evaluated. An argument
+    /// that changes `follower` would then copy the positions of all chats.
+    private static func report(
         _ outcome: ChatFollower.Outcome, of chat: ChatID,
         _ directives: inout [ChatClientDirective]
     ) {
@@ -193,7 +196,7 @@ extension ChatClientInstance {
     ) {
         switch (requests.removeValue(forKey: number)?.request, answer) {
         case (.page(let chat)?, .page(let page)):
-            report(follower.receive(page, of: chat), of: chat, &directives)
+            Self.report(follower.receive(page, of: chat), of: chat, &directives)
         case (.conversations?, .conversations(let page)): handle(page, at: now)
         case (nil, _): return
         case (_?, _): return leave(.malformed, at: now, into: &directives)

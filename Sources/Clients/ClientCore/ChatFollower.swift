@@ -26,6 +26,8 @@ struct ChatFollower: Sendable {
         /// The backward search through the chat for the last entry that has survived a restore. No
         /// entry is reported during it.
         var search: RestoreSearch?
+        /// Whether the chat is in `chatsToFetch`.
+        var isQueued = false
 
         var isBehind: Bool { known > seq || search != nil }
         var isFetching: Bool { fetch != nil }
@@ -48,7 +50,7 @@ struct ChatFollower: Sendable {
         var skippedAfter: SequenceNumber?
     }
 
-    private(set) var chats: SortedMap<ChatID, Position> = SortedMap()
+    private(set) var chats: [ChatID: Position] = [:]
     /// Chats with missing entries, in the order in which they fell behind.
     private var chatsToFetch: [ChatID] = []
     private(set) var fetchesCount = 0
@@ -64,7 +66,7 @@ struct ChatFollower: Sendable {
     /// Handles a pushed entry. An unknown chat is followed from `start`.
     mutating func receive(_ entry: EntryFrame, start: SequenceNumber) -> Outcome {
         if chats[entry.chat] == nil { chats[entry.chat] = Position(seq: start, known: start) }
-        let verdict = chats.update(entry.chat) { position in
+        let verdict = update(entry.chat) { position in
             Self.place(entry, at: &position)
         }
         switch verdict {
@@ -121,7 +123,7 @@ struct ChatFollower: Sendable {
     /// Handles the news that entries up to `head` exist. An unknown chat is followed from `start`.
     mutating func learn(head: SequenceNumber, of chat: ChatID, start: SequenceNumber) {
         if chats[chat] == nil { chats[chat] = Position(seq: start, known: start) }
-        let isBehind = chats.update(chat) { position in
+        let isBehind = update(chat) { position in
             position.known = max(position.known, head)
             return position.isBehind
         }
@@ -140,8 +142,8 @@ struct ChatFollower: Sendable {
 
     /// Handles a session that was not resumed. The cluster may have been restored before it.
     mutating func beginSession() {
-        for chat in chats.keys {
-            chats.update(chat) { position in
+        for chat in chats.keys.sorted() {
+            update(chat) { position in
                 position.early = []
                 position.isUnconfirmed = position.checkpoint != nil
                 if position.search != nil { position.beginSearch() }
@@ -152,24 +154,25 @@ struct ChatFollower: Sendable {
     /// The server has accepted the cursor of the client's list of chats, which shows that no
     /// restore has lost any entry.
     mutating func confirmPositions() {
-        for chat in chats.keys { chats.update(chat) { $0.isUnconfirmed = false } }
+        for chat in chats.keys.sorted() { chats[chat]?.isUnconfirmed = false }
     }
 
     /// Handles a list of chats that does not rule out a restore: the server has discarded the
     /// client's cursor (`reset`), or the client had none. It begins a `RestoreSearch` for each
     /// unconfirmed position, unless the list shows that the chat's last entry is unchanged.
     mutating func checkPositions(against rows: [ConversationHead]) {
-        for chat in chats.keys {
+        var lastEntries: [ChatID: EntryFrame] = [:]
+        for row in rows { lastEntries[row.chat] = row.last }
+        for chat in chats.keys.sorted() {
             guard var position = chats[chat], position.isUnconfirmed else { continue }
-            let last = rows.first { $0.chat == chat }?.last
+            let last = lastEntries[chat]
             position.isUnconfirmed = false
-            if position.isBehind || last?.seq != position.seq
+            let needsSearch: Bool =
+                position.isBehind || last?.seq != position.seq
                 || last?.digest != position.checkpoint?.digest
-            {
-                position.beginSearch()
-                queueFetch(chat)
-            }
+            if needsSearch { position.beginSearch() }
             chats[chat] = position
+            if needsSearch { queueFetch(chat) }
         }
     }
 
@@ -177,6 +180,7 @@ struct ChatFollower: Sendable {
     mutating func takeFetch() -> (chat: ChatID, page: PagePosition, limit: Int)? {
         while fetchesCount < Self.fetchesMaximum, !chatsToFetch.isEmpty {
             let chat = chatsToFetch.removeFirst()
+            chats[chat]?.isQueued = false
             guard var position = chats[chat], position.isBehind, !position.isFetching else {
                 continue
             }
@@ -195,7 +199,7 @@ struct ChatFollower: Sendable {
     /// Handles the requested page.
     mutating func receive(_ page: EntryPage, of chat: ChatID) -> Outcome {
         fetchesCount -= 1
-        let found = chats.update(chat) { position in
+        let found = update(chat) { position in
             defer { position.fetch = nil }
             guard position.search != nil else { return Self.apply(page, at: &position) }
             Self.continueSearch(with: page, at: &position)
@@ -247,12 +251,12 @@ struct ChatFollower: Sendable {
     mutating func fail(_ chat: ChatID, isLost: Bool) {
         fetchesCount -= 1
         guard !isLost else { return forget(chat) }
-        let known: Void? = chats.update(chat) { $0.fetch = nil }
-        if known != nil { queueFetch(chat) }
+        chats[chat]?.fetch = nil
+        queueFetch(chat)
     }
 
     mutating func forget(_ chat: ChatID) {
-        chats.removeValue(forKey: chat)
+        guard chats.removeValue(forKey: chat)?.isQueued == true else { return }
         chatsToFetch.removeAll { $0 == chat }
     }
 
@@ -260,17 +264,27 @@ struct ChatFollower: Sendable {
     mutating func restart() {
         fetchesCount = 0
         chatsToFetch = []
-        for chat in chats.keys {
-            let isBehind = chats.update(chat) { position in
+        for chat in chats.keys.sorted() {
+            let isBehind = update(chat) { position in
                 position.fetch = nil
+                position.isQueued = false
                 return position.isBehind
             }
-            if isBehind == true { chatsToFetch.append(chat) }
+            if isBehind == true { queueFetch(chat) }
         }
     }
 
     private mutating func queueFetch(_ chat: ChatID) {
-        guard chats[chat]?.isFetching == false, !chatsToFetch.contains(chat) else { return }
+        guard let position = chats[chat], !position.isFetching, !position.isQueued else { return }
+        chats[chat]?.isQueued = true
         chatsToFetch.append(chat)
+    }
+
+    /// Changes the chat's position in place. Returns nil if the chat is unknown.
+    @discardableResult
+    private mutating func update<Value>(_ chat: ChatID, _ body: (inout Position) -> Value) -> Value?
+    {
+        guard let index = chats.index(forKey: chat) else { return nil }
+        return body(&chats.values[index])
     }
 }

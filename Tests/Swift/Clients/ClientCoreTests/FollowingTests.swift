@@ -38,6 +38,29 @@ struct FollowingTests {
         server.send(.entry(push: seq, ScriptedServer.entry(seq)))
     }
 
+    /// Where the positions of all chats are stored. Each copy of them has another address.
+    private static func addressOfPositions(in client: ChatClientInstance) throws -> UInt {
+        let positions: Any? = Mirror(reflecting: client).descendant("follower", "chats")
+        try #require(positions != nil)
+        return withUnsafeBytes(of: positions) { $0.load(as: UInt.self) }
+    }
+
+    @Test("neither a pushed entry nor a page copies the positions of all chats")
+    func copiesNoPositions() throws {
+        var server = try synced(head: 3)
+        var addresses: Set<UInt> = [try Self.addressOfPositions(in: server.client)]
+        for seq in [4, 7] as [UInt64] {
+            push(seq, on: &server)
+            addresses.insert(try Self.addressOfPositions(in: server.client))
+        }
+        let gets = server.takeGets()
+        let get = try #require(gets.first)
+        server.send(.ok(id: get.id, Self.page(5...7, head: 7)))
+        addresses.insert(try Self.addressOfPositions(in: server.client))
+        #expect(ScriptedServer.positions(in: server.takeReports()) == [4, 5, 6, 7])
+        #expect(addresses.count == 1)
+    }
+
     @Test("from now on: entries are reported in order and once")
     func reportsInOrder() throws {
         var server = try synced(head: 3)
