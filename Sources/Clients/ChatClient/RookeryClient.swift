@@ -71,6 +71,8 @@ public actor RookeryClient {
     let folder: UserFolder?
     /// Set until the client has judged the unsent messages that an ended log-in has left.
     var endedLogIn: EndedLogIn?
+    /// The files that this client has left for the next log-in, when its own log-in ended.
+    var namesAtEnd: Set<String>?
     /// The unsent messages in the folder.
     var outbox: UnsentQueue
     /// The list of chats in the folder, and their newest messages.
@@ -103,9 +105,8 @@ public actor RookeryClient {
         }
         self.folder = folder
         outbox = UnsentQueue(folder?.load(UnsentMessage.self) ?? [])
-        endedLogIn = folder?.load(EndedLogIn.self).first
-        cache = ChatCache(
-            folder?.load(StoredList.self).first, folder?.load(StoredHistory.self) ?? [])
+        endedLogIn = folder?.loadEndedLogIn()
+        cache = folder.map { ChatCache(loadingFrom: $0) } ?? ChatCache()
         if let login { device = login.device }
         self.login = login
         self.nodes = nodes

@@ -9,7 +9,17 @@ struct ChatCache {
 
     private(set) var list = StoredList()
     private(set) var histories: [ChatID: StoredHistory] = [:]
-    var isListUnsaved = false
+    /// The parts of the list in which a row has changed since they were saved.
+    var unsavedParts: Set<UInt8> = []
+    var isCursorUnsaved = false
+    /// Whether the folder still has the whole list in one file, as earlier releases wrote it.
+    var hasWholeListFile = false
+    /// The chats that have changed since they were swept.
+    private var unswept: Set<ChatID> = []
+    /// When the next stored message of each swept chat expires. Most chats have none.
+    private var expiries: [ChatID: WallTime] = [:]
+    /// The `recount` of each row that has one.
+    private var recounts: [ChatID: WallTime] = [:]
     /// The chats whose history has changed or was dropped since it was saved.
     var unsavedChats: Set<ChatID> = []
     /// The chats that the app has opened, and whose history must still be fetched in full.
@@ -26,9 +36,27 @@ struct ChatCache {
 
     init() {}
 
-    init(_ list: StoredList?, _ stored: [StoredHistory]) {
-        self.list = list ?? StoredList()
-        for history in stored { histories[history.chat] = history }
+    init(loadingFrom folder: UserFolder) {
+        let whole: StoredList? = folder.load(StoredList.self).first
+        let cursor: StoredCursor? = folder.load(StoredCursor.self).first
+        let parts: [StoredListPart] = folder.load(StoredListPart.self)
+        let numbers: Set<UInt8> = Set(parts.map { $0.number })
+        if let whole {
+            list = whole
+            hasWholeListFile = true
+            unsavedParts = Set(StoredListPart.numbers)
+            isCursorUnsaved = true
+        } else if let cursor, cursor.parts.isSubset(of: numbers) {
+            list.cursor = cursor.cursor
+            for part in parts { list.rows.merge(part.list.rows) { $1 } }
+        } else {
+            // No fetch from this cursor would bring the lost rows, so the list begins anew.
+            unsavedParts = numbers
+            isCursorUnsaved = cursor != nil
+        }
+        for history in folder.load(StoredHistory.self) { histories[history.chat] = history }
+        recounts = list.rows.compactMapValues { $0.recount }
+        unswept = Set(list.rows.keys).union(histories.keys)
     }
 
     // MARK: Pushes and time
@@ -60,7 +88,8 @@ struct ChatCache {
 
     /// Removes the content that has expired, or that the user has hidden by clearing a chat.
     mutating func sweep(at now: WallTime) {
-        for chat in Set(list.rows.keys).union(histories.keys) { sweep(chat, at: now) }
+        let due: [ChatID: WallTime] = expiries.filter { $0.value <= now }
+        for chat in unswept.union(due.keys) { sweep(chat, at: now) }
     }
 
     mutating func sweep(_ chat: ChatID, at now: WallTime) {
@@ -73,13 +102,14 @@ struct ChatCache {
             if hasExpired(entry) { return entry.expired() }
             return entry.seq <= cleared && entry.text != nil ? entry.deleted() : nil
         }
+        let quoted: [WallTime] = list.rows[chat]?.quotedEntries.compactMap(\.expires) ?? []
+        let stored: [WallTime] = histories[chat]?.messages.compactMap(\.expires) ?? []
+        expiries[chat] = (quoted + stored).min()
+        unswept.remove(chat)
     }
 
-    /// When the next stored message expires, in a history or in the preview of a row.
-    var nextExpiry: WallTime? {
-        let quoted = list.rows.values.flatMap { $0.quotedEntries.compactMap(\.expires) }
-        return (quoted + histories.values.flatMap { $0.messages.compactMap(\.expires) }).min()
-    }
+    /// When the next stored message expires, in a history or in the preview of a row. Sweep first.
+    var nextExpiry: WallTime? { expiries.values.min() }
 
     /// The history as its file should have it; nil if there should be no file.
     mutating func historyToSave(of chat: ChatID) -> StoredHistory? {
@@ -100,9 +130,7 @@ struct ChatCache {
     /// change.
     func outdatedRows(beside page: ConversationPage, at now: WallTime) -> Set<ChatID> {
         var chats = added
-        for row in list.rows.values where row.recount.map({ $0 <= now }) == true {
-            chats.insert(row.chat)
-        }
+        for (chat, recount) in recounts where recount <= now { chats.insert(chat) }
         for case .chat(let change) in page.changes where change.change != .removed {
             chats.insert(change.chat)
         }
@@ -112,15 +140,17 @@ struct ChatCache {
     /// Applies the fetched page, which has all that has changed since the cursor of the list.
     mutating func receive(_ page: ConversationPage) {
         guard let reports = reportsDuringFetch.take() else { return }
-        if page.isReset { list.rows = [:] }
+        if page.isReset { for chat in Array(list.rows.keys) { setRow(nil, of: chat) } }
         for case .chat(let change) in page.changes where change.change == .removed {
             remove(change.chat)
         }
-        for row in page.chats { list.rows[row.chat] = row }
+        for row in page.chats { setRow(row, of: row.chat) }
         for chat in histories.keys where page.isReset || list.rows[chat] == nil {
             dropHistory(of: chat)
         }
-        (list.cursor, isListUnsaved, added) = (page.cursor, true, [])
+        if list.cursor != page.cursor { isCursorUnsaved = true }
+        list.cursor = page.cursor
+        added = []
         for report in reports { receive(report) }
     }
 
@@ -142,6 +172,7 @@ struct ChatCache {
         }
         if histories[chat] == nil { use(chat) }
         histories[chat]?.receive(page)
+        unswept.insert(chat)
         unsavedChats.insert(chat)
         for report in reports { receive(report) }
     }
@@ -156,6 +187,7 @@ struct ChatCache {
         guard histories[entry.chat] != nil || entry.kind == .message else { return }
         use(entry.chat)
         histories[entry.chat]?.receive(entry)
+        unswept.insert(entry.chat)
         unsavedChats.insert(entry.chat)
     }
 
@@ -163,8 +195,18 @@ struct ChatCache {
         if change.change == .removed { return remove(change.chat) }
         if change.change == .added, list.rows[change.chat] == nil { added.insert(change.chat) }
         guard change.change == .settings, let settings = change.settings else { return }
-        list.rows[change.chat]?.settings = settings
-        isListUnsaved = true
+        var row = list.rows[change.chat]
+        row?.settings = settings
+        setRow(row, of: change.chat)
+    }
+
+    private mutating func setRow(_ row: ConversationHead?, of chat: ChatID) {
+        guard list.rows[chat] != row else { return }
+        list.rows[chat] = row
+        recounts[chat] = row?.recount
+        unswept.insert(chat)
+        unsavedParts.insert(StoredListPart.number(of: chat))
+        isCursorUnsaved = true
     }
 
     /// A row *quotes* the chat's newest entries as its preview. This replaces those for which
@@ -172,7 +214,8 @@ struct ChatCache {
     private mutating func replaceQuotedEntries(
         of chat: ChatID, _ change: (EntryFrame) -> EntryFrame?
     ) {
-        if list.rows[chat]?.replaceEntries(change) == true { isListUnsaved = true }
+        guard list.rows[chat]?.replaceEntries(change) == true else { return }
+        unsavedParts.insert(StoredListPart.number(of: chat))
     }
 
     /// Makes the chat's history the most recent one, and drops the oldest if there are too many.
@@ -187,7 +230,7 @@ struct ChatCache {
     }
 
     private mutating func remove(_ chat: ChatID) {
-        (list.rows[chat], isListUnsaved) = (nil, true)
+        setRow(nil, of: chat)
         added.remove(chat)
         dropHistory(of: chat)
     }

@@ -75,13 +75,23 @@ extension RookeryClient {
                 return false
             }
         }
-        // Save the list last. After a restore, the cluster answers the list's old cursor with
+        // Save the cursor last. After a restore, the cluster answers the list's old cursor with
         // `reset`, which drops all histories. Once the new cursor is saved, that does not happen
         // again, so the files of outdated histories must be gone by then.
         for chat in cache.unsavedChats where save(cache.historyToSave(of: chat), as: chat.digits) {
             cache.unsavedChats.remove(chat)
         }
-        if cache.isListUnsaved { cache.isListUnsaved = !save(cache.list, as: cache.list.name) }
+        for number in cache.unsavedParts where save(cache.list.part(number), as: "\(number)") {
+            cache.unsavedParts.remove(number)
+        }
+        if cache.isCursorUnsaved, cache.unsavedParts.isEmpty {
+            let cursor: StoredCursor = cache.list.storedCursor
+            cache.isCursorUnsaved = !save(cursor, as: cursor.name)
+        }
+        if cache.hasWholeListFile {
+            let noList: StoredList? = nil
+            cache.hasWholeListFile = !save(noList, as: cache.list.name)
+        }
         if let expiry = cache.nextExpiry {
             scheduleSave(inMilliseconds: expiry.milliseconds - now.milliseconds)
         }
@@ -102,16 +112,18 @@ extension RookeryClient {
         if outbox.count == 0 {
             folder?.erase()
         } else {
-            folder?.eraseAllButUnsent(endedLogIn ?? EndedLogIn(cursor: cache.list.cursor))
+            let ended: EndedLogIn = endedLogIn ?? EndedLogIn(cursor: cache.list.cursor)
+            namesAtEnd = folder?.eraseAllButUnsent(ended)
         }
         cache = ChatCache()
     }
 
-    /// Ends the client at the user's own wish, and erases the unsent messages too.
+    /// Ends the client at the user's own wish, and erases the unsent messages too. If the client
+    /// has ended earlier, a newer log-in may have taken them over, and they then stay.
     func endAndErase() {
         end(.loggedOut)
         guard ending == .loggedOut else { return }
-        folder?.erase()
+        if let names = namesAtEnd.take() { folder?.erase(ifItStillHas: names) }
         outbox = UnsentQueue([])
     }
 

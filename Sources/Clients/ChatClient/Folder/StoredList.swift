@@ -1,4 +1,8 @@
-/// The user's list of chats. The rows and their cursor share one file, so they always agree.
+/// The user's list of chats.
+///
+/// In one file, each message would rewrite the whole list: 4 MB for 9,000 chats. So the rows are
+/// spread over up to 32 `StoredListPart`s, and `StoredCursor` is written after them. A killed
+/// process can leave rows that are newer than the cursor, and the next fetch brings these again.
 struct StoredList {
     /// Says up to which change `rows` is current. The next fetch asks for the changes since then.
     var cursor: Bytes?
@@ -9,10 +13,81 @@ struct StoredList {
         func rank(_ row: ConversationHead) -> (Int64, ChatID) {
             ((row.active ?? row.last?.time)?.milliseconds ?? 0, row.chat)
         }
-        return rows.values.sorted { rank($0) > rank($1) }
+        // A row is large, so the ranks are sorted instead.
+        let ranks: [(Int64, ChatID)] = rows.values.map(rank)
+        return ranks.sorted { $0 > $1 }.compactMap { rows[$0.1] }
+    }
+
+    /// Nil if the part has no rows, and so needs no file.
+    func part(_ number: UInt8) -> StoredListPart? {
+        var list = StoredList()
+        for chat in rows.keys where StoredListPart.number(of: chat) == number {
+            list.rows[chat] = rows[chat]
+        }
+        return list.rows.isEmpty ? nil : StoredListPart(number: number, list: list)
+    }
+
+    var storedCursor: StoredCursor {
+        StoredCursor(cursor: cursor, parts: Set(rows.keys.map(StoredListPart.number(of:))))
     }
 }
 
+/// Some rows of the list of chats.
+struct StoredListPart: FolderFile {
+    static let kind = UserFolder.Kind.rows
+    static let numbers: Range<UInt8> = 0..<32
+
+    let number: UInt8
+    /// Has no cursor.
+    let list: StoredList
+
+    var name: String { "\(number)" }
+
+    /// Multiplicative hashing, which spreads ids of any stride. Stored files rely on this formula.
+    static func number(of chat: ChatID) -> UInt8 {
+        UInt8((chat.rawValue &* 0x9E37_79B9_7F4A_7C15) >> 59)
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.write(number)
+        list.encode(into: &writer)
+    }
+}
+
+extension StoredListPart {
+    init(from reader: inout ByteReader) throws {
+        number = try reader.read(UInt8.self)
+        list = try StoredList(from: &reader)
+    }
+}
+
+/// The cursor of the list of chats. It counts only if the files of all its parts can be read.
+struct StoredCursor: FolderFile {
+    static let kind = UserFolder.Kind.cursor
+
+    let cursor: Bytes?
+    /// The numbers of the parts that have rows.
+    let parts: Set<UInt8>
+
+    var name: String { "chats" }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.writeOptional(cursor) { $0.writeCounted($1) }
+        for number in parts.sorted() { writer.write(number) }
+    }
+}
+
+extension StoredCursor {
+    init(from reader: inout ByteReader) throws {
+        var cursor: Bytes?
+        var parts: Set<UInt8> = []
+        if try reader.readBool() { cursor = try reader.readCounted() }
+        while !reader.isAtEnd { parts.insert(try reader.read(UInt8.self)) }
+        self.init(cursor: cursor, parts: parts)
+    }
+}
+
+// Earlier releases wrote the whole list into one file. The first save replaces it with parts.
 extension StoredList: FolderFile {
     static let kind = UserFolder.Kind.list
     var name: String { "chats" }

@@ -11,11 +11,11 @@
 ///
 ///     version (1 byte) | user (8) | content | CRC-32C of all before (4)
 struct UserFolder {
-    /// What a file holds: an unsent message, a chat's newest messages, the list of chats, the
-    /// offset of the cluster's clock, or the record of an ended log-in. It is the extension of the
-    /// file's name. Files with other names are left alone.
+    /// What a file holds: an unsent message, a chat's newest messages, the whole list of chats,
+    /// some of its rows, its cursor, the offset of the cluster's clock, or the record of an ended
+    /// log-in. It is the extension of the file's name. Files with other names are left alone.
     enum Kind: String {
-        case unsent, history, list, clock, ended
+        case unsent, history, list, rows, cursor, clock, ended
     }
 
     private enum ReadFailure: Error {
@@ -29,6 +29,7 @@ struct UserFolder {
     private static let checksumBytes = 4
     /// Foundation writes to a file with such a name, and then renames it.
     private static let temporaryPrefix = ".dat.nosync"
+    private static let endedName: String = "\(EndedLogIn(cursor: nil).name).\(Kind.ended.rawValue)"
 
     private let parent: String
     private let path: String
@@ -86,6 +87,13 @@ struct UserFolder {
         }
     }
 
+    /// Nil if the last log-in has not ended. A record that is empty or damaged has lost only its
+    /// cursor.
+    func loadEndedLogIn() -> EndedLogIn? {
+        guard namesAtStart.contains(Self.endedName) else { return nil }
+        return load(EndedLogIn.self).first ?? EndedLogIn(cursor: nil)
+    }
+
     func write<Value: FolderFile>(_ value: Value) throws(ChatClientFailure) {
         let file = path(of: value.name, Value.kind)
         var writer = ByteWriter()
@@ -110,27 +118,37 @@ struct UserFolder {
 
     func erase() { reporting { try Self.remove(at: path) } }
 
+    /// Erases the folder, unless another client has added or removed a file.
+    func erase(ifItStillHas names: Set<String>) {
+        if presentNames() == names { erase() }
+    }
+
     /// Erases all files but the unsent messages, which then wait for the user's next log-in.
-    func eraseAllButUnsent(_ ended: EndedLogIn) {
-        reporting { try write(ended) }
-        let kept: [String] = [Kind.unsent, Kind.ended].map { ".\($0.rawValue)" }
-        reporting {
-            for name in try FileManager.default.contentsOfDirectory(atPath: path)
-            where !kept.contains(where: { name.hasSuffix($0) }) {
-                reporting { try Self.remove(at: "\(path)/\(name)") }
-            }
+    ///
+    /// - Returns: the names of the files that stay.
+    func eraseAllButUnsent(_ ended: EndedLogIn) -> Set<String> {
+        // Without the record, the next log-in would send the messages to any cluster. A full disk
+        // still takes an empty file, and may take the cursor once the other files are gone.
+        let record: String = "\(path)/\(Self.endedName)"
+        if !FileManager.default.fileExists(atPath: record) {
+            reporting { try Data().write(to: URL(fileURLWithPath: record)) }
         }
+        let kept: [String] = [Kind.unsent, Kind.ended].map { ".\($0.rawValue)" }
+        for name in presentNames() where !kept.contains(where: { name.hasSuffix($0) }) {
+            reporting { try Self.remove(at: "\(path)/\(name)") }
+        }
+        reporting { try write(ended) }
+        return presentNames()
     }
 
     /// Erases the unsent messages that the ended log-ins of other users have left. The files of
     /// users who are still logged in stay.
     func eraseEndedLogInsOfOthers() {
-        let marker: String = "\(EndedLogIn(cursor: nil).name).\(Kind.ended.rawValue)"
         reporting {
             for name in try FileManager.default.contentsOfDirectory(atPath: parent) {
                 let other: String = "\(parent)/\(name)"
                 guard name.hasPrefix("rookery-"), other != path,
-                    FileManager.default.fileExists(atPath: "\(other)/\(marker)")
+                    FileManager.default.fileExists(atPath: "\(other)/\(Self.endedName)")
                 else { continue }
                 reporting { try Self.remove(at: other) }
             }
@@ -144,6 +162,14 @@ struct UserFolder {
         } catch {
             report("\(error)")
         }
+    }
+
+    /// Empty if the folder is gone.
+    private func presentNames() -> Set<String> {
+        guard FileManager.default.fileExists(atPath: path) else { return [] }
+        var names: [String] = []
+        reporting { names = try FileManager.default.contentsOfDirectory(atPath: path) }
+        return Set(names)
     }
 
     private func path(of name: String, _ kind: Kind) -> String {

@@ -127,6 +127,39 @@ struct FolderTests {
         }
     }
 
+    @Test func `a message rewrites one part of the list, and a lost part is fetched`() async throws
+    {
+        try await FolderScene.run { scene in
+            let (anna, files) = (scene.anna, FileManager.default)
+            for _ in 0..<20 { try await anna.send("Hi", to: anna.createGroup(nil, members: [])) }
+            try await anna.updateFolder()
+            let own: String = scene.device.file("", of: anna.user).path
+            let names: [String] = try files.contentsOfDirectory(atPath: own)
+            let parts: [String] = names.filter { $0.hasSuffix(".rows") }.map { "\(own)/\($0)" }
+            try #require(parts.count > 5)
+            let past = Date(timeIntervalSince1970: 1_000)
+            for part in parts {
+                try files.setAttributes([.modificationDate: past], ofItemAtPath: part)
+            }
+            try await scene.restart(isOffline: false)
+            try await scene.ben.send("News", to: scene.chat)
+            try await scene.anna.updateFolder()
+            await scene.anna.close()
+            var rewrittenCount = 0
+            for part in parts {
+                let date = try files.attributesOfItem(atPath: part)[.modificationDate] as? Date
+                if date != past { rewrittenCount += 1 }
+            }
+            #expect(rewrittenCount == 1)
+
+            try files.removeItem(atPath: parts[0])
+            try await scene.restart(isOffline: false)
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            #expect(await scene.anna.storedChats().count == 21)
+        }
+    }
+
     @Test func `damaged and foreign files are reported, and cost no other message`() async throws {
         try await FolderScene.run { scene in
             let (chat, device, user) = (scene.chat, scene.device, scene.anna.user)
@@ -199,6 +232,27 @@ struct FolderTests {
         }
     }
 
+    @Test(arguments: [false, true])
+    func `an ended client erases no message of a newer log-in`(logsIn: Bool) async throws {
+        try await FolderScene.run { scene in
+            let (chat, device, cluster) = (scene.chat, scene.device, scene.cluster)
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            try await scene.anna.enqueue(OutgoingMessage("Waiting"), to: chat)
+            try await cluster.control("user", "revoke", "anna")
+            try await scene.restart(isOffline: false)
+            #expect(try await failure { try await scene.anna.messages().take(1) } == .loggedOut)
+            let ended = scene.anna
+            if logsIn {
+                await cluster.keep(try await device.register("anna")).close()
+                try await scene.restart(isOffline: true)
+                try await scene.anna.enqueue(OutgoingMessage("Newer"), to: chat)
+            }
+            try await ended.logOutLocally()
+            #expect(try device.stores(logsIn ? "Newer" : "Waiting") == logsIn)
+        }
+    }
+
     @Test func `another cluster with the same ids gets no unsent message`() async throws {
         try await FolderScene.run { scene in
             let (chat, user, folder) = (scene.chat, scene.anna.user, scene.device.folder)
@@ -237,7 +291,7 @@ struct FolderTests {
             let next = cluster.keep(try await device.register("eva"))
             #expect(await next.unsent() == [])
             #expect(await next.storedChats() == [])
-            #expect(device.problems.withLock { $0.count { $0.contains("another user") } } == 3)
+            #expect(device.problems.withLock { $0.count { $0.contains("another user") } } == 4)
             try await next.logOut()
             #expect(!hasFolder(next))
 

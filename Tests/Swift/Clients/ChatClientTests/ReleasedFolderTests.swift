@@ -21,6 +21,8 @@ struct ReleasedFolderTests {
             try FileManager.default.copyItem(at: Self.folders.appending(path: "3137a75d"), to: own)
 
             try await scene.restart(isOffline: true)
+            #expect(!FileManager.default.fileExists(atPath: own.path + "/chats.list"))
+            try await scene.restart(isOffline: true)
             let row = try #require(await scene.anna.storedChats().first)
             #expect(row.title == "Walk" && row.unread == 2 && row.settings.isPinned)
             #expect(row.settings.isArchived && !row.settings.isArchivedUntilMessage)

@@ -136,6 +136,37 @@ struct UnsentTests {
         try await anna.updateFolder()
     }
 
+    private static func endWithoutSpace(on device: TestDevice) async throws {
+        let resource = __rlimit_resource_t(RLIMIT_FSIZE.rawValue)
+        var usual = rlimit()
+        getrlimit(resource, &usual)
+        var tiny = rlimit(rlim_cur: 8, rlim_max: usual.rlim_max)
+        signal(SIGXFSZ, SIG_IGN)
+        try #require(setrlimit(resource, &tiny) == 0)
+        let anna = try await device.resume()
+        let ending = try await failure { try await anna.messages().take(1) }
+        try #require(setrlimit(resource, &usual) == 0)
+        try #require(ending == .loggedOut)
+    }
+
+    @Test func `a log-in that ends on a full disk leaves its messages held`() async throws {
+        try await FolderScene.run { scene in
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            try await scene.anna.enqueue(OutgoingMessage("Waiting"), to: scene.chat)
+            await scene.anna.close()
+            try await scene.cluster.control("user", "revoke", "anna")
+            let (urls, folder) = (scene.device.urls, scene.device.folder)
+            await #expect(processExitsWith: .success) {
+                [urls = urls as [String], folder = folder as String] in
+                try await UnsentTests.endWithoutSpace(on: TestDevice(urls: urls, folder: folder))
+            }
+            scene.device.isOffline = false
+            let next = scene.cluster.keep(try await scene.device.register("anna"))
+            #expect(await next.unsent().map(\.refusal?.code) == [.versionConflict])
+        }
+    }
+
     @Test func `a full disk refuses a message, and keeps no deleted one`() async throws {
         try await FolderScene.run { scene in
             await scene.anna.close()
