@@ -8,6 +8,8 @@ struct UnsentQueue {
     private struct Chat {
         /// The oldest first.
         var messages: [UnsentMessage] = []
+        /// Has the first and the present client id of each message, so a new id needs no search.
+        var ids: Set<ClientMessageID> = []
         /// The client ids of the batch that have no answer yet.
         var outstanding: Set<ClientMessageID> = []
     }
@@ -22,12 +24,11 @@ struct UnsentQueue {
     /// The chats in which a batch may have become possible.
     private var due: Set<ChatID> = []
     private(set) var nextNumber: UInt64 = 0
+    private(set) var count = 0
 
     init(_ stored: [UnsentMessage]) {
         for message in stored.sorted(by: { $0.number < $1.number }) { append(message) }
     }
-
-    var count: Int { chats.values.reduce(0) { $0 + $1.messages.count } }
 
     /// The number of messages that were not refused.
     var waitingCount: Int {
@@ -42,11 +43,14 @@ struct UnsentQueue {
     /// Finds a message by its first client id or its present one. A message gets a new id if the
     /// cluster finds the time in the id too old or too far ahead.
     func message(_ id: ClientMessageID, in chat: ChatID) -> UnsentMessage? {
-        chats[chat]?.messages.first { $0.id == id || $0.clientID == id }
+        guard chats[chat]?.ids.contains(id) == true else { return nil }
+        return chats[chat]?.messages.first { $0.id == id || $0.clientID == id }
     }
 
     mutating func append(_ message: UnsentMessage) {
         chats[message.chat, default: Chat()].messages.append(message)
+        chats[message.chat]?.ids.formUnion([message.id, message.clientID])
+        count += 1
         nextNumber = message.number &+ 1
         due.insert(message.chat)
     }
@@ -54,11 +58,16 @@ struct UnsentQueue {
     /// Takes the message out of its batch, and stores this version of it. It keeps its place among
     /// the chat's messages, and can go into a later batch.
     mutating func putBack(_ message: UnsentMessage) {
-        if let index = release(message) { chats[message.chat]?.messages[index] = message }
+        guard let index = release(message) else { return }
+        chats[message.chat]?.messages[index] = message
+        chats[message.chat]?.ids.insert(message.clientID)
     }
 
     mutating func remove(_ message: UnsentMessage) {
-        if let index = release(message) { chats[message.chat]?.messages.remove(at: index) }
+        guard let index = release(message) else { return }
+        chats[message.chat]?.messages.remove(at: index)
+        chats[message.chat]?.ids.subtract([message.id, message.clientID])
+        count -= 1
         if chats[message.chat]?.messages.isEmpty == true { chats[message.chat] = nil }
     }
 
