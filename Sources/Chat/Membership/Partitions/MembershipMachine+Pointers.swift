@@ -137,8 +137,11 @@ extension MembershipMachine {
         guard let key = command.uniqueKey else { return .refused(.undecodable) }
         self.context = context
         defer { self.context = CallContext() }
+        // As an argument of `checkingFacts`, this call would change a copied machine, and so copy
+        // each table that it touches.
+        let unchecked: MembershipReply = carryOut(keyed: command, into: &effects)
         // A refusal becomes `again` if the command lacked data about users of other groups.
-        let reply = checkingFacts(of: command, carryOut(keyed: command, into: &effects))
+        let reply = checkingFacts(of: command, unchecked)
         if case .partition(.referred(let referral)) = reply {
             return forward(command, by: referral)
         }

@@ -115,7 +115,8 @@ public struct CoordinationMachine: ReplicatedMachine {
             continueClosing(into: &effects)
             return reply(.closingContinued, to: nil)
         case .reap(let paths):
-            return reply(.reaped(count: reap(paths, into: &effects)), to: nil)
+            let count = reap(paths, into: &effects)
+            return reply(.reaped(count: count), to: nil)
         case .publishConfiguration(let data, let requester):
             let outcome = publishConfiguration(data, into: &effects)
             guard let requester else { return reply(outcome, to: nil) }
