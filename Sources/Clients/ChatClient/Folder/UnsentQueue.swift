@@ -6,8 +6,8 @@
 /// this batch, and succeed in the next.
 struct UnsentQueue {
     private struct Chat {
-        /// The oldest first.
-        var messages: [UnsentMessage] = []
+        /// The oldest first. A slice, so that removing the oldest moves no other.
+        var messages: ArraySlice<UnsentMessage> = []
         /// Has the first and the present client id of each message, so a new id needs no search.
         var ids: Set<ClientMessageID> = []
         /// The client ids of the batch that have no answer yet.
@@ -36,7 +36,7 @@ struct UnsentQueue {
     }
 
     func messages(in chat: ChatID?) -> [UnsentMessage] {
-        if let chat { return chats[chat]?.messages ?? [] }
+        if let chat { return Array(chats[chat]?.messages ?? []) }
         return chats.values.flatMap(\.messages).sorted { $0.number < $1.number }
     }
 
@@ -65,7 +65,11 @@ struct UnsentQueue {
 
     mutating func remove(_ message: UnsentMessage) {
         guard let index = release(message) else { return }
-        chats[message.chat]?.messages.remove(at: index)
+        if index == chats[message.chat]?.messages.startIndex {
+            chats[message.chat]?.messages.removeFirst()
+        } else {
+            chats[message.chat]?.messages.remove(at: index)
+        }
         chats[message.chat]?.ids.subtract([message.id, message.clientID])
         count -= 1
         if chats[message.chat]?.messages.isEmpty == true { chats[message.chat] = nil }
@@ -92,7 +96,7 @@ struct UnsentQueue {
 
     /// Ends all batches because the connection is lost, and returns their messages.
     mutating func cancelBatches() -> [UnsentMessage] {
-        let cancelled = chats.values.flatMap { chat in
+        let cancelled = chats.values.flatMap { (chat: Chat) -> [UnsentMessage] in
             chat.messages.filter { chat.outstanding.contains($0.clientID) }
         }
         for message in cancelled { putBack(message) }
