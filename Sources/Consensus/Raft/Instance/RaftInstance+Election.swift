@@ -181,7 +181,9 @@ extension RaftInstance {
     // Deviates: Raft §5.2 — the term may rise by more than one. If this disk was restored from an
     // old copy, it has forgotten terms that may have had leaders already, and no term may have two
     // leaders. So a restarted voter that has not heard from a leader yet skips a random number of
-    // terms.
+    // terms. A risk remains if the cluster was also restarted between the old copy and a newer one,
+    // because the voter may draw a term that this restart has reached. By default the chance is 1
+    // in 50,000 for each term that the cluster has used since that restart.
     private mutating func takeCampaignTerm() -> Term {
         defer { mayBeRestored = false }
         let half = settings.termsSkippedMaximum / 2
