@@ -9,7 +9,7 @@ import Testing
         #expect(ReleaseRules.changelog(changelog).map(\.description) == [])
     }
 
-    @Test("the manual names formats and releases only on its two pages about them")
+    @Test("the manual names formats and releases only on its page about upgrades")
     func manual() {
         let releases = ReleaseRules.releases(inChangelog: changelog)
         let pages = Project.entries("Sources/Manual").filter { $0.hasSuffix(".md") }
@@ -55,7 +55,7 @@ import Testing
             ("It needs format 3.", 1), ("(Formats 1 and 2)", 1), ("from format\n4 on", 1),
             ("**Release 0.5** and version 0.6", 2), ("Since 0.6, it works.", 1),
             ("a pause of 0.6 s.", 0), ("| share | 0.6 |", 0), ("It prints `format 4`.", 0),
-            ("```\nformat 4\n```", 0), ("[older](formats.md#format-3)", 0),
+            ("```\nformat 4\n```", 0), ("[older](upgrade.md#format-3)", 0),
             ("1. Check the format.\n2. Go on.", 0), ("version 3 of OpenSSL", 0),
         ])
     func numbers(text: String, count: Int) {

@@ -3,7 +3,7 @@ import Foundation
 /// Keeps what differs between releases where an operator looks for it before an upgrade.
 enum ReleaseRules {
     static let upgradeHeading = "### Before you upgrade"
-    static let pagesOnReleases = ["Sources/Manual/upgrade.md", "Sources/Manual/formats.md"]
+    static let pagesOnReleases = ["Sources/Manual/upgrade.md"]
 
     private static let ordinals = [
         "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth",
@@ -50,7 +50,7 @@ enum ReleaseRules {
             let isNumbered = numberedWords.contains(before) && word.first?.isNumber == true
             let isRelease = wordsBeforeRelease.contains(before) && releases.contains(word)
             guard isNumbered || isRelease, !isQuantity else { return nil }
-            let rule = "\"\(before) \(word)\": describe the present, and move this to formats.md"
+            let rule = "\"\(before) \(word)\": describe the present, and move this to upgrade.md"
             return Finding(path: path, line: all[index].line, rule: rule)
         }
     }
