@@ -499,7 +499,7 @@ class Steps:
         release.uninstall()
 
     def tls(self):
-        """With the values of helm.md, the pods serve TLS, and only their probes in plain text."""
+        """With the values of kubernetes.md, the pods serve TLS, and only probes in plain text."""
         self.end_chat()
         release = Release(self.kubelet, "tls")
         certificate, key = (self.plane.folder / f"chat.{ending}" for ending in ["crt", "key"])
@@ -508,8 +508,10 @@ class Steps:
             *("-addext", "subjectAltName=DNS:chat.example", "-out", certificate, "-keyout", key),
         )
         release.kubectl("create", "secret", "tls", "chat-tls", "--cert", certificate, "--key", key)
-        page, values = (ROOT / "Sources/Manual/helm.md").read_text(), self.plane.folder / "tls.yaml"
-        values.write_text(re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)[0])
+        page = (ROOT / "Sources/Manual/kubernetes.md").read_text()
+        section = page.split("\n## Who reaches the nodes\n")[1]
+        values = self.plane.folder / "tls.yaml"
+        values.write_text(re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)[0])
         del release.values["settings"]["trustedNetworks"]
         # Helm would wait for the address of a load balancer.
         release.apply("--values", values, "--set=service.type=NodePort")
