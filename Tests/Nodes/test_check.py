@@ -3,7 +3,9 @@
 import hmac
 import http.server
 import json
+import os
 import re
+import select
 import socket
 import subprocess
 import sys
@@ -170,17 +172,36 @@ class Checks(unittest.TestCase):
 
 
 class Example(unittest.TestCase):
-    def test_the_manuals_check_decides_until_it_hangs(self):
-        port = next(free_ports())
-        cluster = checked_cluster(1, port, onFailure="accept", timeoutMilliseconds=1000)
-        self.enterContext(cluster).start()
-        page = (ROOT / "Sources/Manual/check.md").read_text()
-        program = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1].replace("8090", str(port))
-        command = [sys.executable, "-u", "-c", program, cluster.secrets / "hook-gate"]
-        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
-        app = self.enterContext(subprocess.Popen(command, **pipes))
+    def start(self, port, name, **keys):
+        """A cluster with the manual's hook of this name, and the manual's server."""
+        page = (ROOT / "Sources/Manual/hooks.md").read_text().replace("8091", str(port))
+        shown = re.search(rf'{{ name: "{name}".*? }}', page)[0]
+        hook = json.loads(re.sub(r"(\w+): ", r'"\1": ', shown))
+        cluster = self.enterContext(Cluster(1, shards=1, hooks=[hook | keys]))
+        cluster.start()
+        program = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1]
+        environment = os.environ | {"SECRETS": str(cluster.secrets)}
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+        command = [sys.executable, "-u", "-c", program]
+        app = self.enterContext(subprocess.Popen(command, env=environment, **pipes))
         self.addCleanup(app.kill)
         app.stdout.readline()
+        return cluster, app, page
+
+    def test_the_manuals_hook_prints_a_message_with_the_apps_ids(self):
+        cluster, app, page = self.start(next(free_ports()), "app")
+        shop = server_key(cluster, "chats,read,write,members,users")
+        shop.call("POST", "/v1/users", {"external": "4712"})
+        order = {"kind": "group", "external": "order-1042", "members": ["ext:4712"]}
+        shop.call("POST", "/v1/chats", order)
+        ben = {"On-Behalf-Of": "ext:4712"}
+        shop.call("POST", "/v1/chats/ext:order-1042/messages", {"text": "Thanks"}, ben)
+        self.assertTrue(select.select([app.stdout], [], [], 60)[0])
+        self.assertEqual(app.stdout.readline(), re.search("```text\n(.*?)```", page, re.DOTALL)[1])
+
+    def test_the_manuals_check_decides_until_it_hangs(self):
+        port = next(free_ports())
+        cluster, app, _ = self.start(port, "gate", onFailure="accept", timeoutMilliseconds=1000)
         anna = Person(cluster, "anna")
         chat = anna.group()
         texts = ["Hello", "Call +49 170 1234567", "Pay at https://pay.example"]

@@ -190,7 +190,7 @@ public struct OpenAPIDocument {
         return [
             "operationId": "checkMessage",
             "description":
-                "What a node asks the [check](docs/check) before it stores a message.",
+                "What a node asks the [check](docs/hooks#check-messages) about a new message.",
             "security": [], "parameters": .array(parameters(Schema.hookHeaders, in: "header")),
             "requestBody": ["required": true, "content": content(.checkRequest)],
             "responses": responses,
