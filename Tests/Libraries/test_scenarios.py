@@ -1,4 +1,4 @@
-"""The tests at the end of client-rules.md and some more, for all libraries, on real nodes.
+"""The tests at the end of clients.md and some more, for all libraries, on real nodes.
 
 In each scenario a user has one device of every library, so the libraries share its faults and
 read each other's messages.
