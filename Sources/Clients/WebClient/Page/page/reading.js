@@ -12,6 +12,7 @@ export function watchReading(client, { chat, thread }, lastVisibleSeq) {
   let timer = null;
 
   function seenSeq() {
+    // A mark would accept a group, and tell the sender that the user is reading.
     const { request, declined } = client.chats.get(chat) ?? {};
     return !request && !declined ? lastVisibleSeq() : 0;
   }

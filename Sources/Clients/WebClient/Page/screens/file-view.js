@@ -97,6 +97,7 @@ export class FileView extends HTMLElement {
     try {
       const options = { signal, wantsThumbnail: true, bytesMaximum: UNASKED_BYTES_MAXIMUM };
       const blob = await loadFile(this.#place, options);
+      // Only the type that the server gives counts, so HTML and SVG are never shown.
       if (!blob.type.startsWith("image/")) return this.#offerSaving();
       const src = await modestPictureAddress(client, blob);
       this.#describe();

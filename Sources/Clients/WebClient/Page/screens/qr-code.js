@@ -1,4 +1,5 @@
 // Encodes a text as a QR code of ISO/IEC 18004: byte mode, error correction M, versions 1 to 20.
+// The page draws the code itself, since no other site may see the key of a second factor.
 
 /** @typedef {(boolean | undefined)[][]} Modules By row: dark, light, or not yet set. */
 
