@@ -1,4 +1,4 @@
-"""Clients that record their operations in the format of Sources/Manual/chaos-history.md.
+"""Clients that record their operations in the format of Sources/Manual/chaos.md.
 
 They never repeat a request. Without a definite answer, its outcome is `info`, which means unknown.
 """
