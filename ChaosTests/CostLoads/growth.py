@@ -1,4 +1,19 @@
-"""Which counts may grow with the cluster. Sources/Manual/storage.md gives the reasons."""
+"""Which counts may grow with the cluster.
+
+Most operations cost about the same with ten times the groups, accounts, connected users, history or
+files. A start, an idle node and a full purge cost more as the data that they cover grows. So does
+this background work:
+
+- Merges grow with a group's history: an entry is rewritten each time its file grows eightfold.
+- Flushes become more frequent once a node has more than 16 message groups, so that their unflushed
+  entries together need no more memory.
+- An expiry must also take its texts out of the shared log, so each changed group saves a snapshot.
+- Removing deleted uploads takes a snapshot, which grows with the group's files.
+- Uploads fill the log, and shortening the log takes snapshots. This cost stops growing when the
+  snapshots reach four times the log's usual size, because the log then grows with them.
+- The sweep for unused attachments and push notifications work in batches, which share their queries
+  and log entries. With more message groups, the same work needs more and smaller batches.
+"""
 
 from collections.abc import Collection
 
