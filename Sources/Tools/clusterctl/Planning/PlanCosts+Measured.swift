@@ -3,8 +3,8 @@ import AdminWire
 // The built-in costs of `clusterctl plan`. A connect is the opening of a session, and a node's
 // first thread is the one that runs its event loop. Times are in microseconds.
 //
-// The manual's page on sizing says how each cost was measured, and on which machine. After a
-// change, `REWRITE=1 scripts/test clusterctl` updates the figures of that page.
+// Measurements.md says how each cost was measured, and on which machine. After a change,
+// `REWRITE=1 scripts/test clusterctl` updates the figures of the manual's page on sizing.
 extension PlanCosts {
     /// The figures of `scripts/bench --messenger` on three nodes. Each comment names the
     /// benchmark's case, and then the figures from its output.
@@ -94,7 +94,9 @@ extension PlanCosts {
     static let coldPartMemoryBytes = 250.0
 
     /// Microseconds of a node's first thread, fitted to 'Large clusters' in Measurements.md. They
-    /// need many nodes, so `chatbench plan-costs` does not measure them.
+    /// need many nodes, so `chatbench plan-costs` does not measure them. `node` and `group` err on
+    /// the high side: they were counted with `delivery.progressIntervalMilliseconds` at 100, and
+    /// idle groups send fewer frames at the default.
     enum Overhead {
         /// In each second, for each node of the cluster.
         static let node = 200.0

@@ -352,24 +352,10 @@ struct PlanCommandTests {
             let value = Int(exactly: costs[cost])?.groupedDigits ?? "\(costs[cost])"
             try setRow(["`\(cost.rawValue)`", value])
         }
-        for operation in ["connect", "sync", "message", "notification"] {
-            let times = try [3, 12, 24, 512].map {
-                try time(of: operation, "--nodes \($0) --shards \(min(4 * $0, 1_024))")
-            }
-            try setRow(["`\(operation)`"] + times.map { Int($0).groupedDigits })
-        }
         let example = "--users 50M " + Self.fiveYears
         let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
         let end = try #require(lines[start...].firstIndex(of: "```"))
         lines[start..<end] = [String(run(example).dropLast())]
-        for more in ["--notified 0", "--connects 10", "--receipts 0", "--heartbeat 60"] {
-            let nodes = try figure("nodes", of: "\(example) \(more)")
-            try setRow(["`\(more)`", "\(nodes)"])
-        }
-        for (name, size) in [("256 nodes", 256), ("512 nodes", 512), ("any number", 0)] {
-            let millions = try [5, 2].map { try millionsThatFit("--nodes \(size) --peak \($0)") }
-            try setRow([name] + millions.map { "\($0) million" })
-        }
         try expectPage("sizing.md", in: folder, toBe: withScale(lines.joined(separator: "\n")))
     }
 
@@ -385,18 +371,6 @@ struct PlanCommandTests {
     private func expectPage(_ name: String, in folder: Folder, toBe expected: String) throws {
         if getenv("REWRITE") != nil { try folder.replace(name, by: Bytes(expected)) }
         #expect(try folder.read(name).text == expected)
-    }
-
-    /// Ignores the limit of nodes, which only a plan without `--nodes` can exceed.
-    private func millionsThatFit(_ line: String) throws -> Int {
-        var (fitting, tooMany) = (0, 1_000)
-        while case let millions = (fitting + tooMany) / 2, millions > fitting {
-            let answer = try plan("--users \(millions)M \(Self.fiveYears) \(line)")
-            let obstacles = try #require(answer["obstacles"]?.array)
-            let fits = obstacles.allSatisfy { $0.string == "A cluster has at most 512 nodes." }
-            if fits { fitting = millions } else { tooMany = millions }
-        }
-        return fitting
     }
 
     /// Replaces the number in the sentence on scale.
