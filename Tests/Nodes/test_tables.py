@@ -12,6 +12,14 @@ import unittest
 
 from harness.nodes import PROGRAMS, ROOT
 
+# The manual leaves out what only the simulator takes.
+SIMULATOR_KEYS = {
+    "roundTripMilliseconds", "nodeChanges", "acquaintances", "scenes", "push", "deletions", "check",
+    "thefts", "revocations", "readers", "phones", "bucket", "addsBucket", "rollingUpgrade",
+    "newMachines", "largePercent", "deadNode", "badVoter", "interruptedMove", "idleLocks",
+    "lastCopies", "busyBackups", "suppliedRuns", "returnsToCopies",
+}
+
 
 def printed(*words: str) -> str:
     return subprocess.check_output([PROGRAMS / "clusterctl", *words], text=True)
@@ -79,7 +87,8 @@ class Tables(unittest.TestCase):
         for line in listed_by_chaos("nemeses"):
             [(name, suite, text, keys)] = re.findall(r"^(\w+) +(\w+) +(.*) \[([\w ]*)\]$", line)
             quoted = ", ".join(f"`{key}`" for key in keys.split())
-            rows[name] = row(f"`{name}`", suite, text, quoted)
+            if suite != "simulate":
+                rows[name] = row(f"`{name}`", suite, text, quoted)
         header = "| Nemesis | Runs in | What it does | Keys |"
         self.compare_named_rows("chaos-nemeses.md", header, rows)
 
@@ -88,7 +97,8 @@ class Tables(unittest.TestCase):
         for line in listed_by_chaos("keys of a plan"):
             key, meaning = re.split(r" {2,}", line)
             name, _, default = key.partition(": ")
-            rows[name] = row(f"`{name}`", default, meaning)
+            if name not in SIMULATOR_KEYS:
+                rows[name] = row(f"`{name}`", default, meaning)
         self.compare_named_rows("chaos-nemeses.md", "| Key | Default | Meaning |", rows)
 
     def test_the_manual_has_each_metric(self) -> None:
