@@ -3,6 +3,10 @@ import SystemIO
 
 /// Clients want to send three times what a cluster can take, and retry each refused message as the
 /// protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
+///
+/// `backlog` counts the unacknowledged messages at the end of the overload, and `backlog_us` lasts
+/// until no more than half a second's messages are left. `recovery_us` is the time after that until
+/// the p99 of one second is at most twice `calm_p99_us`, or 50 ms more.
 struct RetryStormRun: ~Copyable {
     /// The offered rate during the overload, as a multiple of the best measured rate.
     private static let overloadFactor = 3.0
