@@ -207,6 +207,7 @@ class Accounts(Case):
 
     # Log-ins
 
+    # Source: OWASP ASVS 5.0 §7.4.1, §7.5.2.
     def test_log_ins_are_listed_announced_and_ended(self) -> None:
         anna = self.register().renew()
         socket = Device(anna)
@@ -235,6 +236,7 @@ class Accounts(Case):
         anna.do("DELETE /v1/sessions/current")
         self.assert_ended(anna)
 
+    # Source: OWASP ASVS 5.0 §7.1.2, §7.2.2.
     def test_a_ninth_log_in_on_a_device_ends_the_least_recently_used(self) -> None:
         first = self.register()
         later = [self.log_in(first.name, device=first.device) for _ in range(8)]
@@ -250,6 +252,7 @@ class Accounts(Case):
         self.assert_ended(anna)
         twin.renew()
 
+    # Source: OWASP ASVS 5.0 §7.4.2, §7.4.5.
     def test_the_operator_and_a_deletion_end_log_ins(self) -> None:
         for command in ["revoke", "disable"]:
             anna = self.register()
@@ -267,6 +270,7 @@ class Accounts(Case):
 
     # Passwords and proof
 
+    # Source: OWASP ASVS 5.0 §6.2.2, §6.2.3, §7.4.3.
     def test_a_new_password_ends_a_log_in_on_the_same_device(self) -> None:
         anna = self.register().renew()
         thief = self.log_in(anna.name, device=anna.device)
@@ -284,6 +288,7 @@ class Accounts(Case):
         self.assertEqual(self.try_log_in(anna.name), WRONG)
         self.log_in(anna.name, NEW_PASSWORD)
 
+    # Source: OWASP ASVS 5.0 §6.2.5, §6.2.8, §6.2.9.
     def test_passwords_are_free_in_form_and_compared_exactly(self) -> None:
         anna, old = self.register(), PASSWORD
         for new in ["80417395", "ξένος 🐦 words", "long and lower " * 8]:
@@ -293,6 +298,7 @@ class Accounts(Case):
             self.assertEqual(self.try_log_in(anna.name, guess), WRONG)
         self.log_in(anna.name, old)
 
+    # Source: OWASP ASVS 5.0 §6.2.1, §6.2.4.
     def test_short_common_and_personal_passwords_are_refused(self) -> None:
         for kind in ["short", "common", "name", "email"]:
             body = {"name": f"person{next(NUMBERS)}x", "email": new_address()}
@@ -302,6 +308,7 @@ class Accounts(Case):
         changed = self.register().outcome(f"PUT {ME}/password", old=PASSWORD, new="Snowball")
         self.assertEqual(changed, "invalid_field new")
 
+    # Source: OWASP ASVS 5.0 §7.5.1.
     def test_a_token_alone_adds_no_way_into_the_account(self) -> None:
         anna, address = self.with_address()
         stolen = anna.renew()
@@ -322,6 +329,7 @@ class Accounts(Case):
         self.assertNotIn("unconfirmed_email", fresh.me())
         self.assertEqual(self.reset_event(anna)["email"], address)
 
+    # Source: OWASP ASVS 5.0 §7.5.2.
     def test_logging_others_out_needs_proof(self) -> None:
         anna = self.register().renew()
         phone, _ = self.log_in(anna.name), self.log_in(anna.name)
@@ -366,6 +374,7 @@ class Accounts(Case):
         self.assertEqual(anna.outcome(f"PATCH {ME}", email="a@app.example\r\nBcc: b"), refusal)
         self.assertEqual(anna.outcome(f"PATCH {ME}", email="no address"), refusal)
 
+    # Source: OWASP ASVS 5.0 §6.4.2, §6.5.1.
     def test_a_reset_code_works_once_and_ends_with_a_new_address(self) -> None:
         anna, address = self.with_address()
         self.assertEqual(self.anybody().do("POST /v1/passwords", name=new_address()), {})
@@ -398,6 +407,7 @@ class Accounts(Case):
 
     # The second factor
 
+    # Source: OWASP ASVS 5.0 §6.4.4, §6.5.1, §6.5.4, §7.4.3.
     def test_each_code_of_the_second_factor_logs_in_once(self) -> None:
         anna = self.register().renew()
         phone = self.log_in(anna.name)
@@ -437,6 +447,7 @@ class Accounts(Case):
         socket.until(op="account", change="wrong_otp")
         self.log_in(anna.name, otp=recovery[0])
 
+    # Source: OWASP ASVS 5.0 §6.4.3.
     def test_a_reset_keeps_the_second_factor(self) -> None:
         anna, _ = self.with_address()
         _, recovery = self.turn_on_factor(anna)
@@ -446,6 +457,7 @@ class Accounts(Case):
 
     # Outside identities
 
+    # Source: OWASP ASVS 5.0 §6.8.1.
     def test_identities_are_linked_with_proof_and_never_merged(self) -> None:
         anna, address = self.with_address()
         identities, subject = f"{ME}/identities", anna.name
@@ -488,6 +500,7 @@ class Accounts(Case):
         anna = self.log_in(anna.name, NEW_PASSWORD)
         self.assertEqual(anna.do(f"GET {ME}/identities")["identities"], [])
 
+    # Source: OWASP ASVS 5.0 §7.6.1, §10.5.1.
     def test_an_id_token_opens_one_log_in(self) -> None:
         subject = f"person{next(NUMBERS)}"
         token = id_token(subject)
@@ -514,6 +527,7 @@ class SplitAccounts(Accounts):
         super().setUpClass()
         cls.groups = cls.cluster.split(1)
 
+    # Source: OWASP ASVS 5.0 §6.2.10, §6.5.2.
     def test_all_of_it_outlasts_a_restart(self) -> None:
         anna, address = self.with_address()
         twin = self.log_in(anna.name, device=anna.device)
@@ -546,6 +560,7 @@ class NewCluster(Case):
         cls.cluster = cls.enterClassContext(Cluster(shards=1, accounts=accounts))
         cls.cluster.start()
 
+    # Source: OWASP ASVS 5.0 §6.3.2, §7.1.1, §7.3.2.
     def test_it_has_no_account_and_ends_log_ins_at_their_greatest_age(self) -> None:
         self.assertEqual(self.cluster.order("user", "list"), {"accounts": []})
         anna = self.register().renew()

@@ -116,6 +116,7 @@ class Issuers(unittest.TestCase):
         claims = {"iss": "own", "aud": "chat", "sub": "1", "exp": int(time.time()) + 300}
         return {"assertion": jwt.encode(claims, KEYS[algorithm], algorithm)}
 
+    # Source: OWASP ASVS 5.0 §10.1.1, §10.2.1.
     def test_a_code_logs_in_once_and_only_with_its_verifier_and_nonce(self) -> None:
         providers = self.call("GET /v1/logins")["providers"]
         self.assertEqual([provider.get("exchange") for provider in providers], [True] * 3)

@@ -104,6 +104,7 @@ class LogIns(unittest.TestCase):
     def link(self, *arguments: str):
         return self.cluster.run("clusterctl", "user", "reset-password", *arguments)
 
+    # Source: OWASP ASVS 5.0 §6.1.3, §10.5.2.
     def test_four_algorithms_log_in_and_issuers_have_their_own_users(self) -> None:
         self.cluster.start()
         secret = self.secret("app-app")
@@ -134,6 +135,7 @@ class LogIns(unittest.TestCase):
         made = self.log_in("HS256", self.secret("app-app"), "app", exp=time.time() + 60)
         self.assertEqual(self.log_in(iss="own")["user"], made["user"])
 
+    # Source: OWASP ASVS 5.0 §6.8.2, §10.5.4.
     def test_refusals_give_their_reason(self) -> None:
         self.cluster.start()
         unsigned = jwt.encode({"iss": "remote"}, None, "none")
@@ -160,6 +162,7 @@ class LogIns(unittest.TestCase):
             self.assertEqual(answer.get("code"), code, reason)
             self.assertIn(reason, answer["message"])
 
+    # Source: OWASP ASVS 5.0 §7.1.3.
     def test_a_rotation_a_flood_and_an_outage(self) -> None:
         self.cluster.start()
         session = self.log_in()

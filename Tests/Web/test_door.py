@@ -35,6 +35,7 @@ class Door(Check):
         self.mara.call("POST", f"/v1/invites/{invite}")
         tab.expect_text("Mara joined")
 
+    # Source: OWASP ASVS 5.0 §6.2.6.
     def test_an_invitation_greets_a_person_without_an_account(self):
         chat = self.anna.group("Choir")
         invite = self.anna.call("POST", f"/v1/chats/{chat}/invites", uses=1)["invite"]

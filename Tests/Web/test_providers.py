@@ -53,6 +53,7 @@ class Providers(Check):
         second.write("After it")
         first.expect_newest("After it")
 
+    # Source: OWASP ASVS 5.0 §10.1.2, §10.2.1.
     def test_a_provider_answer_must_belong_to_the_tab(self) -> None:
         unasked = "This log-in did not begin here"
         tab = self.new_tab(url=f"{self.cluster.url}/?code=a&state=b")
@@ -72,6 +73,7 @@ class Providers(Check):
             tab.page.goto(f"{self.cluster.url}/?error=access_denied&state={state}")
             expect(tab.alert).to_contain_text(words)
 
+    # Source: OWASP ASVS 5.0 §7.6.2.
     def test_an_assertion_in_the_address_asks_first_and_replaces_nobody(self) -> None:
         secret = (self.cluster.servers.secrets / "app-app").read_bytes().strip()
         start = f"{self.cluster.url}/#assertion="

@@ -33,6 +33,7 @@ class Sessions(Check):
         expect(tab.button("Log in")).to_be_visible()
         wait_for(lambda: tab.stored("Object.keys(store)"), [])
 
+    # Source: OWASP ASVS 5.0 §6.2.7.
     def test_refusals_stand_beside_their_fields(self):
         tab = self.new_tab()
         name = unused_name("newcomer")
@@ -143,6 +144,7 @@ class Sessions(Check):
         self.expect_history(tab, ["Later"])
         wait_for(lambda: tab.stored("store.account.token") != token)
 
+    # Source: OWASP ASVS 5.0 §7.4.4.
     def test_a_logout_ends_all_tabs_and_deletes_their_data(self):
         first = self.log_in(self.anna, self.chat)
         second = self.new_tab(first.page.context)

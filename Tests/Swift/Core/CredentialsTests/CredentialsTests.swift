@@ -23,6 +23,7 @@ private func refresh() -> RefreshToken {
 private let during = WallTime(milliseconds: 1_000_000 + hour - 1)
 private let after = WallTime(milliseconds: 1_000_000 + hour)
 
+/// Source: OWASP ASVS 5.0 §6.5.3.
 @Suite struct TokenSignerTests {
     @Test("a secret depends on the nonce and on the key")
     func secrets() {
@@ -32,6 +33,7 @@ private let after = WallTime(milliseconds: 1_000_000 + hour)
         #expect(signer.secret(from: nonce) != signer.secret(from: TokenNonce(high: 1, low: 3)))
     }
 
+    /// Source: OWASP ASVS 5.0 §7.3.1.
     @Test("a token is valid until the last millisecond")
     func roundTrip() throws {
         let text = signer.issue(access())
@@ -99,6 +101,7 @@ private let after = WallTime(milliseconds: 1_000_000 + hour)
         #expect(try third.accepting(key: key, keyID: 3).verify(old, at: during) == access())
     }
 
+    /// Source: OWASP ASVS 5.0 §7.2.1.
     @Test("a token with any one bit flipped is rejected")
     func flippedBits() throws {
         let bytes = try #require(Base64URL.decode(signer.issue(access())))

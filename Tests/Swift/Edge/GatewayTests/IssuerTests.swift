@@ -81,6 +81,7 @@ struct IssuerTests {
 
     private var seven: String { "issuer:" + HexDigits.encode(SHA256.hash("id\07")) }
 
+    /// Source: OWASP ASVS 5.0 §10.5.4.
     @Test("only several audiences with a foreign azp are refused")
     func audiences() throws {
         let own: [JSONObject] = [

@@ -66,6 +66,7 @@ struct WrongGuessTests {
     private let guesser = "203.0.113.66"
     private let home = "198.51.100.1"
 
+    /// Source: OWASP ASVS 5.0 §6.3.1.
     @Test("cost nothing ten times, then each doubles the time to wait, up to about a minute")
     func growth() throws {
         var people = LogIns()
@@ -93,6 +94,7 @@ struct WrongGuessTests {
         #expect(try people.logIn(from: guesser, isRight: false).status == 429)
     }
 
+    /// Source: OWASP ASVS 5.0 §6.1.1.
     @Test("by others never keep the owner waiting")
     func owner() throws {
         var people = LogIns()
@@ -111,6 +113,7 @@ struct WrongGuessTests {
         #expect(wait <= 1_250)
     }
 
+    /// Source: OWASP ASVS 5.0 §6.3.1.
     @Test("at many accounts are counted for the network, and spare those who have logged in there")
     func network() throws {
         var people = LogIns()

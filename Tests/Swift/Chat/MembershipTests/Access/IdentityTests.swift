@@ -84,6 +84,7 @@ struct IdentityTests {
         #expect(try unlink("b", from: created) == nil && scene.account(created).app.external == "c")
     }
 
+    /// Source: OWASP ASVS 5.0 §6.8.4.
     @Test("are proof only if their issuer has just asked the user")
     mutating func authenticationTime() throws {
         try link("a")
