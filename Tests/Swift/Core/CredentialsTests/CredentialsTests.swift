@@ -23,8 +23,8 @@ private func refresh() -> RefreshToken {
 private let during = WallTime(milliseconds: 1_000_000 + hour - 1)
 private let after = WallTime(milliseconds: 1_000_000 + hour)
 
-/// Source: OWASP ASVS 5.0 §6.5.3.
 @Suite struct TokenSignerTests {
+    /// Source: OWASP ASVS 5.0 §6.5.3.
     @Test("a secret depends on the nonce and on the key")
     func secrets() {
         let nonce = TokenNonce(high: 1, low: 2)
