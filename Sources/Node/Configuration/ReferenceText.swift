@@ -86,7 +86,7 @@ public enum ReferenceText {
         "    // \"app-\" and its name, which \"clusterctl secrets create\" makes. Default: [].",
         "    appKeys: [],",
         "    // Up to 8 servers that sign assertions with private keys, such as OpenID",
-        "    // Connect providers. The manual's page on issuers has all keys. Default: [].",
+        "    // Connect providers. The manual's page on log-ins has all keys. Default: [].",
         #"    // { name: "work", iss: "https://id.example", aud: "chat", keys: "work.pem","#,
         #"    //   claims: { groups: "staff" } }"#,
         "    issuers: [],",

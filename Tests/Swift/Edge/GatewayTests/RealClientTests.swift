@@ -84,11 +84,11 @@ struct RealClientTests {
     }
 
     @Test mutating func `a fenced node serves the manual, but not the web client`() {
-        let manual = ["/docs", "/docs/emergencies"]
+        let manual = ["/docs", "/docs/backup"]
         rig.gateway.serve(manual.map { StaticPage(path: $0, contentType: "text/html", body: "a") })
         rig.act { $0.setFenced(true, at: $1, into: &$2) }
         var statuses: [Substring] = []
-        for call in ["GET /docs", "HEAD /docs/emergencies", "DELETE /docs", "GET /docs/no", "GET /"] {
+        for call in ["GET /docs", "HEAD /docs/backup", "DELETE /docs", "GET /docs/no", "GET /"] {
             statuses.append(send(Array("\(call) HTTP/1.0\r\n\r\n".utf8)).dropFirst(9).prefix(3))
         }
         #expect(statuses == ["200", "200", "503", "503", "503"])
