@@ -94,8 +94,9 @@ struct StandingReactions: Hashable, Sendable {
             (emojis[$1].users.count, $0) < (emojis[$0].users.count, $1)
         }
         let top = popular.prefix(Self.shownEmojisMaximum)
-        if areFirstChoices(top) { return Set(top) }
-        var turnsTaken = HashTable<UserID, Int>()
+        if top.indices.allSatisfy({ isFirstChoice(top[$0], after: top[..<$0]) }) { return Set(top) }
+        // Used only for lookups, so its order does not matter.
+        var turnsTaken: [UserID: Int] = [:]
         let turns = popular.map { index in
             emojis[index].users.reduce(Int.max) { earliest, user in
                 let turn = turnsTaken[user] ?? 0
@@ -107,30 +108,12 @@ struct StandingReactions: Hashable, Sendable {
         return Set(order.prefix(Self.shownEmojisMaximum).map { popular[$0] })
     }
 
-    /// Whether each of these emojis, the most popular first, has an early user who has none of the
-    /// emojis before it, so that it gets a first turn. That usually holds, and costs far less than
-    /// counting everybody's turns.
-    private func areFirstChoices(_ top: ArraySlice<Int>) -> Bool {
-        // A Bloom filter of the users of the emojis so far. It saves most searches of their lists.
-        var seen = [UInt64](repeating: 0, count: 1 << 10)
-        func place(of user: UserID) -> (word: Int, bit: UInt64) {
-            let hash: UInt64 = (user.rawValue &* 0x9E37_79B9_7F4A_7C15) >> 48
-            return (Int(hash / 64), UInt64(1) << (hash % 64))
+    /// Whether one of the emoji's first users has none of the more popular emojis, so that it gets
+    /// a first turn. That usually holds, and costs far less than counting everybody's turns.
+    private func isFirstChoice(_ index: Int, after morePopular: ArraySlice<Int>) -> Bool {
+        emojis[index].users.prefix(Self.shownUsersMaximum).contains { user in
+            !morePopular.contains { emojis[$0].users.contains(user) }
         }
-        for rank in top.indices {
-            let users: [UserID] = emojis[top[rank]].users
-            let isFirst: Bool = users.prefix(Self.shownUsersMaximum).contains { user in
-                let (word, bit) = place(of: user)
-                guard seen[word] & bit != 0 else { return true }
-                return !top[..<rank].contains { emojis[$0].users.contains(user) }
-            }
-            guard isFirst else { return false }
-            for user in users {
-                let (word, bit) = place(of: user)
-                seen[word] |= bit
-            }
-        }
-        return true
     }
 }
 
