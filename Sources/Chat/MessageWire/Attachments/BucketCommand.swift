@@ -31,6 +31,9 @@ public enum BucketCommand: Hashable, Sendable {
         case lose([AttachmentPart])
         /// Has the leader delete these objects, which belong to no attachment.
         case markForDeletion([AttachmentPart])
+        /// After `turnOn`, lists the next page of the group's parts as local. It is ignored unless
+        /// that page begins at this attachment.
+        case list(from: AttachmentID)
     }
 
     /// The most parts that a sender puts into one command, query or answer.
@@ -78,6 +81,7 @@ extension BucketCommand.Step: ByteCodable {
         case .lose(let parts): writer.write(tag: 7, parts)
         case .markForDeletion(let parts): writer.write(tag: 8, parts)
         case .recopy: writer.write(tag: 9)
+        case .list(let start): writer.write(tag: 10, start)
         }
     }
 
@@ -93,6 +97,7 @@ extension BucketCommand.Step: ByteCodable {
         case 7: self = .lose(try reader.readList())
         case 8: self = .markForDeletion(try reader.readList())
         case 9: self = .recopy
+        case 10: self = .list(from: try reader.read())
         case let tag: throw reader.unknown("bucket step", tag: tag)
         }
     }

@@ -62,7 +62,7 @@ struct AttachmentTable: Sendable {
     /// The share of `storedBytes` that only the bucket has. It counts as 0 once the parts are being
     /// fetched back to the disks, because the bucket is being turned off.
     var coldBytes: Int {
-        guard let bucket, !bucket.isReturning else { return 0 }
+        guard let bucket, !bucket.isReturning, !bucket.isListing else { return 0 }
         return storedBytes - bucket.localBytes
     }
 

@@ -14,6 +14,9 @@ public import Base
 /// can come back under the same name if its upload is retried, and a late deletion would then
 /// remove an object that is in use.
 ///
+/// So a new ledger must list all existing parts as local, which for a large group would stall the
+/// node. It lists one page in each log entry. Until the last page, no part is copied or cold.
+///
 /// A part becomes cold only after a leader has read its object back under the ledger's present
 /// epoch. Stray objects, which belong to no attachment, are marked by a command before a leader
 /// deletes them. So the replicated state decides whether they are stray.
@@ -24,12 +27,17 @@ public import Base
 /// Uploads stop before the disks are full. The log's reserve could take the commands of a full
 /// group, but evicting local copies also needs space for a flush and a snapshot.
 public struct BucketLedger: Sendable {
+    /// A page of the listing ends with the attachment that brings it to this many parts.
+    public static let pagePartsCount: Int = 2_048
+
     public let address: String
     /// Differs each time that a bucket is turned on, so that commands from an earlier use are
     /// refused.
     public let epoch: UInt64
     /// False from a restore until the new cluster has taken ownership of the bucket's prefix.
     public internal(set) var isClaimed = true
+    /// The attachment at which the next page of the listing begins; nil after the last page.
+    public internal(set) var firstUnlisted: AttachmentID?
     /// The parts that are not copied yet. Here and in `copied`, each part has the time at which its
     /// attachment was created.
     public internal(set) var local = TimedParts()
@@ -62,6 +70,8 @@ public struct BucketLedger: Sendable {
     /// Whether the replicas have begun to fetch the cold parts back, because the bucket is being
     /// turned off.
     var isReturning: Bool { returnFlush != nil }
+    /// Whether `local` may still lack parts that existed when the bucket was turned on.
+    public var isListing: Bool { firstUnlisted != nil }
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 
     /// The ledger's approximate size in a snapshot, where a part and its time take about 44 bytes.
@@ -71,7 +81,7 @@ public struct BucketLedger: Sendable {
 
     /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     public func isCold(_ part: AttachmentPart) -> Bool {
-        !local.contains(part) && !copied.contains(part)
+        !isListing && !local.contains(part) && !copied.contains(part)
     }
 
     /// The size of the parts that were created by this time, and still have to become cold.
@@ -108,13 +118,16 @@ public struct BucketLedger: Sendable {
 
 extension BucketLedger: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush)
+        writer.write(added: .firstUnlisted, firstUnlisted, before: address)
+        writer.write(epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush)
         writer.write(local, copied, pendingDeletion, deleted, returned.map(\.rawValue))
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush) =
-            try reader.readFields()
+        let head: (AttachmentID?, String) = try reader.read(added: .firstUnlisted)
+        firstUnlisted = head.0
+        address = head.1
+        (epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush) = try reader.readFields()
         (local, copied, pendingDeletion, deleted) = try reader.readFields()
         returned = try reader.readList(of: UInt64.self).map(ReplicaID.init(rawValue:))
     }

@@ -17,8 +17,9 @@ extension MessageMachine {
         guard let ledger = attachments.bucket else { return nil }
         var summary = BucketSummary(address: ledger.address, epoch: ledger.epoch)
         (summary.isLeaving, summary.isClaimed) = (ledger.isLeaving, ledger.isClaimed)
-        summary.localBytes = ledger.localBytes
-        summary.coldBytes = attachments.storedBytes - ledger.localBytes
+        let localBytes: Int = ledger.isListing ? attachments.storedBytes : ledger.localBytes
+        summary.localBytes = localBytes
+        summary.coldBytes = attachments.storedBytes - localBytes
         (summary.pendingDeletionCount, summary.deletedCount) = (
             ledger.pendingDeletion.count, ledger.deleted.count
         )
@@ -80,13 +81,18 @@ extension MessageMachine {
     func bucketAnswer(to query: BucketQuery) -> BucketAnswer {
         switch query {
         case .summary(let time):
-            let bytes = attachments.bucket?.waitingBytes(dueBy: time) ?? 0
-            return .summary(bucket, waitingBytes: UInt64(bytes))
+            return .summary(bucket, waitingBytes: UInt64(waitingBytes(dueBy: time)))
         case .coldParts(let start):
             let page = coldPage(from: start)
             return .coldParts(page.parts, next: page.next)
         case .standings(let parts): return .standings(parts.map(standing(of:)))
         }
+    }
+
+    /// During the listing all parts count as waiting, or `bucket on --wait` could end too early.
+    private func waitingBytes(dueBy time: WallTime) -> Int {
+        guard let ledger = attachments.bucket, !ledger.isLeaving else { return 0 }
+        return ledger.isListing ? attachments.storedBytes : ledger.waitingBytes(dueBy: time)
     }
 
     // MARK: Commands
@@ -101,7 +107,13 @@ extension MessageMachine {
                 let isRepeat = ledger.address.utf8.elementsEqual(address.utf8) && !ledger.isLeaving
                 return isRepeat ? .marked : .refused(.notAllowed)
             }
-            attachments.bucket = newLedger(for: address)
+            if rules.has(.pagedBucketListing) {
+                let ledger = BucketLedger(address: address, at: applied)
+                attachments.bucket = ledger
+                listLocalParts(from: AttachmentID(sortKey: 0))
+            } else {
+                attachments.bucket = newLedger(for: address)
+            }
         case .turnOff:
             guard attachments.bucket?.isLeaving == false else { break }
             attachments.bucket?.isLeaving = true
@@ -113,11 +125,30 @@ extension MessageMachine {
         return .marked
     }
 
+    /// Lists one page of parts as local. A part that was uploaded after `turnOn` is listed already,
+    /// and inserting it again changes nothing.
+    private mutating func listLocalParts(from start: AttachmentID) {
+        var page: [(part: AttachmentPart, created: WallTime)] = []
+        var left: Int = BucketLedger.pagePartsCount
+        let next: AttachmentID? = attachments.records.visit(from: start) { _, record in
+            guard left > 0 else { return false }
+            left -= max(1, record.parts.count)
+            for part in record.parts { page.append((part, record.created ?? .zero)) }
+            return true
+        }
+        for (part, created) in page { attachments.bucket?.local.insert(part, at: created) }
+        attachments.bucket?.firstUnlisted = next
+    }
+
     private mutating func take(_ step: BucketCommand.Step) {
         let (flush, time) = (lastFlush.number, applied.time)
         switch step {
         case .claimed: attachments.bucket?.isClaimed = true
+        case .list(let start):
+            if attachments.bucket?.firstUnlisted == start { listLocalParts(from: start) }
         case .copied(let parts):
+            // A later page could list a copied part as local again.
+            guard attachments.bucket?.isListing == false else { return }
             for part in parts where part.flush <= flush {
                 guard let created = attachments.bucket?.local.remove(part) else { continue }
                 attachments.bucket?.copied.insert(part, at: created)
@@ -200,7 +231,7 @@ extension MessageMachine {
     /// Sets `contents.parts` to the flushed parts that each replica must have on its disk.
     func listParts(in contents: inout FlushedContents) {
         contents.bucket = attachments.bucket?.address
-        guard let ledger = attachments.bucket, !ledger.isReturning else {
+        guard let ledger = attachments.bucket, !ledger.isReturning, !ledger.isListing else {
             contents.parts = flushedParts
             contents.returnedParts = contents.parts.filter(isCold)
             return
@@ -213,10 +244,16 @@ extension MessageMachine {
     func checkBucket() {
         guard let ledger = attachments.bucket else { return }
         let listed = (ledger.local.all + ledger.copied.all).sorted()
-        invariant(listed == attachments.parts { !isCold($0) }, "the ledger lists an unknown part")
+        func isUnlisted(_ part: AttachmentPart) -> Bool {
+            guard let first = ledger.firstUnlisted else { return false }
+            return part.attachment.sortKey >= first.sortKey && !ledger.local.contains(part)
+        }
+        let expected: [AttachmentPart] = attachments.parts { !isCold($0) && !isUnlisted($0) }
+        invariant(listed == expected, "the ledger lists an unknown part, or lacks a local one")
         let wrong = attachments.parts { part in
             ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part)
                 || part.flush > lastFlush.number && !ledger.local.contains(part)
+                    && !isUnlisted(part)
         }
         invariant(wrong.isEmpty, "\(wrong) are in use but pending deletion, or copied unflushed")
     }

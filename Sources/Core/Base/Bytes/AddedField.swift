@@ -38,6 +38,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case sameSettings = 41
     /// In the event with a large chat's receipts: the readers who have written in the chat.
     case receiptWriters = 46
+    /// In a bucket's ledger: the attachment at which the listing of the local parts goes on.
+    case firstUnlisted = 50
 
     /// The first byte, FF, is no boolean. As a length or a count, the marker is over four billion.
     @inlinable var marker: UInt32 { 0xFF00_00FF | UInt32(rawValue) << 8 }

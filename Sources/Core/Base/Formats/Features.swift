@@ -216,6 +216,9 @@ extension Feature {
     /// A large chat records that its list of former members is complete. Before, an export read the
     /// chat unless its few entries proved that.
     @inlinable public static var completeFormerMembers: Self { Self(since: .eighth) }
+    /// A group that turns a bucket on lists its attachment parts over several log entries. Before,
+    /// it listed all in one entry, which stalled the nodes of a large group.
+    @inlinable public static var pagedBucketListing: Self { Self(since: .eighth) }
     /// A bot can be in many more chats than a person. Before, both had the same limit.
     @inlinable public static var manyChatsForBots: Self { Self(since: .eighth) }
     /// While a chat is a request to a user, its other members learn when the user is online only if

@@ -101,7 +101,8 @@ public struct BucketMaintenance: Sendable {
         }
     }
 
-    /// Keeps exactly one schedule for each led group, and brings it up to date.
+    /// Keeps exactly one schedule for each led group, and brings it up to date. Proposes the next
+    /// page of each ledger that is still listing its parts.
     private mutating func review(
         _ led: [MessageMachine], _ given: Circumstances, at now: Moment,
         into directives: inout [Directive]
@@ -117,6 +118,11 @@ public struct BucketMaintenance: Sendable {
             if let part = given.lostPart, part != lastLostPart { schedule.failedProbes.adopt(part) }
             if let event = schedule.review(machine, ledger, at: now) {
                 directives.append(.observe(machine.group, event))
+            }
+            // A proposal that is lost is made again at the next call, and a duplicate is ignored.
+            if let start: AttachmentID = ledger.firstUnlisted {
+                let command = BucketCommand.step(.list(from: start), epoch: ledger.epoch)
+                directives.append(.propose(command, machine.group, nil))
             }
             kept[machine.group] = schedule
         }

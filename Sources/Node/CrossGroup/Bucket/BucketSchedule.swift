@@ -116,7 +116,7 @@ struct BucketSchedule: Sendable {
         for chore: Chore, _ ledger: BucketLedger, _ machine: MessageMachine, at now: Moment
     ) -> [AttachmentPart]? {
         let seed = epoch ^ UInt64(bitPattern: now.wall.milliseconds)
-        let mayCopy = !ledger.isLeaving && !ledger.isFlushOrdered
+        let mayCopy = !ledger.isLeaving && !ledger.isFlushOrdered && !ledger.isListing
         switch chore {
         case .claim: return []
         case .recopy: return needsRecopy ? [] : nil

@@ -220,9 +220,12 @@ struct ColdPartTests {
         try CodecCheck.storedBytes(command, "09f0000100000061")
         try CodecCheck.storedBytes(BucketCommand.turnOff, "01")
         try CodecCheck.storedBytes(BucketCommand.step(.cool, epoch: 7), "02020700000000000000")
+        try CodecCheck.storedBytes(
+            BucketCommand.Step.list(from: AttachmentID(7)), "0a0700000000000000")
         let steps: [BucketCommand.Step] = [
             .claimed, .copied(parts), .cool, .deleted(parts), .forget(parts),
             .returned(ReplicaID(1)), .finish, .lose(parts), .markForDeletion(parts), .recopy,
+            .list(from: AttachmentID(7)),
         ]
         #expect(steps.map { Int($0.encoded()[0]) } == Array(steps.indices))
     }

@@ -27,6 +27,7 @@ struct BucketMaintenanceTests {
     private var writesCount = 0
     private var seconds: Int64 = 0
     private var index: UInt64 = 0
+    private var format = ClusterFormat.fifth
 
     init() {
         (settings.after, settings.coolingInterval) = (.zero, .seconds(100))
@@ -53,7 +54,7 @@ struct BucketMaintenanceTests {
 
     private mutating func apply(_ command: AttachmentCommand) {
         index += 1
-        let rules = MachineRules(version: MachineRules.newestVersion(in: .fifth))
+        let rules = MachineRules(version: MachineRules.newestVersion(in: format))
         let position = AppliedPosition(index: LogIndex(index), time: now.wall, rules: rules)
         var effects: [AppliedChange] = []
         _ = machine.apply(
@@ -142,6 +143,18 @@ struct BucketMaintenanceTests {
         fault = { $0 == write ? .failure("refused") : nil }
         pass(seconds: 20)
         #expect(machine.bucketLedger?.copied.count == 99 && coldCount == 0)
+    }
+
+    @Test mutating func `lists a page in each call, and a new leader goes on from there`() {
+        (machine, format) = (MessageMachine(group: ReplicaGroupID(100)), .eighth)
+        let count = 2 * BucketLedger.pagePartsCount + 1
+        upload(1...UInt64(count))
+        apply(.bucket(.turnOn(address: "s3://files/chat")))
+        for directive in advance() { _ = carryOut(directive) }
+        #expect(machine.bucketLedger?.local.count == count - 1 && writesCount == 0)
+        maintenance = BucketMaintenance()
+        pass(seconds: 400)
+        #expect(coldCount == count && writesCount == count)
     }
 
     @Test mutating func `flushes a quiet group, and moves only what is old enough`() {

@@ -113,6 +113,25 @@ struct AddedFieldTests {
             [], readers: [UserID(1), UserID(2)], writers: [UserID(2)], membersCount: 33)
     }
 
+    /// Its group has one more attachment than a page lists. None of them has parts yet.
+    private static var listingLedger: Stored<BucketLedger> {
+        var (machine, effects) = (MessageMachine(group: ReplicaGroupID(1)), [AppliedChange]())
+        let upload = Upload(owner: UserID(1), name: "a", type: "b", bytesCount: 3)
+        var commands: [AttachmentCommand] = (0...BucketLedger.pagePartsCount).map {
+            AttachmentCommand.create(AttachmentID(UInt64($0 + 1)), upload, quotaBytes: .max)
+        }
+        commands.append(.bucket(.turnOn(address: "a")))
+        for (index, command) in zip(UInt64(1)..., commands) {
+            let position = AppliedPosition(
+                index: LogIndex(index), time: WallTime(milliseconds: 5),
+                rules: MachineRules(version: MachineRules.newestVersion(in: .eighth)))
+            _ = machine.apply(
+                MessageCommand.attachment(command).encoded(), at: position, into: &effects)
+        }
+        guard let ledger = machine.bucketLedger else { unreachable("the bucket is not on") }
+        return Stored(ledger)
+    }
+
     /// A value in which the field is set, and the format that has added it. A new field does not
     /// compile without them.
     private static func sample(
@@ -132,6 +151,7 @@ struct AddedFieldTests {
             (ChatSnapshot(createdIn: .eighth, membersCount: 1_024), .eighth)
         case .sameSettings: (sameSettings, .eighth)
         case .receiptWriters: (receiptsForWriter, .eighth)
+        case .firstUnlisted: (listingLedger, .eighth)
         }
     }
 
