@@ -133,6 +133,21 @@ test("they wait if the cluster has lost data", async () => {
   assert.deepEqual([sent, outbox.list()[0].error.code], [[], "version_conflict"]);
 });
 
+test("a new message follows the stored ones, even if the clock has gone back", async () => {
+  const store = await logIn({ name: "anna" });
+  const time = Date.now() + 3_600_000;
+  await store.put("outbox/1", { key: "outbox/1", chat: "7", time, content: { text: "First" } });
+  const events = { on() {}, onSession() {}, background() {}, emit() {} };
+  const outbox = new Outbox({ store, events, link: { broadcast() {} } });
+  const texts = (chat) => outbox.list(chat).map(({ content }) => content.text);
+  await outbox.restore();
+  const elsewhere = await outbox.add("8", { text: "Elsewhere" });
+  await outbox.add("7", { text: "Second" });
+  assert.deepEqual(texts(), ["First", "Elsewhere", "Second"]);
+  await outbox.discard(elsewhere);
+  assert.deepEqual([texts("7"), texts("8")], [["First", "Second"], []]);
+});
+
 for (const [who, user] of Object.entries({ "another user": "2", "a new owner of the id": "1" })) {
   for (const way of ["name", "key"]) {
     test(`${who} finds none of them, with a ${way}`, async () => {

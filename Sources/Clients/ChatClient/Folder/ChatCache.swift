@@ -50,7 +50,7 @@ struct ChatCache {
             list.cursor = cursor.cursor
             for part in parts { list.rows.merge(part.list.rows) { $1 } }
         } else {
-            // No fetch from this cursor would bring the lost rows, so the list begins anew.
+            // The cursor or some of its rows are lost. Remove the rest, and fetch the whole list.
             unsavedParts = numbers
             isCursorUnsaved = cursor != nil
         }

@@ -85,9 +85,10 @@ extension RookeryClient {
             cache.unsavedParts.remove(number)
         }
         if cache.isCursorUnsaved, cache.unsavedParts.isEmpty {
-            let cursor: StoredCursor = cache.list.storedCursor
-            cache.isCursorUnsaved = !save(cursor, as: cursor.name)
+            let cursor: StoredCursor? = cache.list.storedCursor
+            cache.isCursorUnsaved = !save(cursor, as: StoredCursor.fileName)
         }
+        // Like any old file, this one goes even if a write has failed.
         if cache.hasWholeListFile {
             let noList: StoredList? = nil
             cache.hasWholeListFile = !save(noList, as: cache.list.name)

@@ -27,8 +27,12 @@ struct StoredList {
         return list.rows.isEmpty ? nil : StoredListPart(number: number, list: list)
     }
 
-    var storedCursor: StoredCursor {
-        StoredCursor(cursor: cursor, parts: Set(rows.keys.map(StoredListPart.number(of:))))
+    /// Nil before the first fetch. A fetch without a cursor names no removed chats, so rows that a
+    /// killed process has left must not count then.
+    var storedCursor: StoredCursor? {
+        guard let cursor else { return nil }
+        let parts: [UInt8] = rows.keys.map { StoredListPart.number(of: $0) }
+        return StoredCursor(cursor: cursor, parts: Set(parts))
     }
 }
 
@@ -64,24 +68,24 @@ extension StoredListPart {
 /// The cursor of the list of chats. It counts only if the files of all its parts can be read.
 struct StoredCursor: FolderFile {
     static let kind = UserFolder.Kind.cursor
+    static let fileName: String = "chats"
 
-    let cursor: Bytes?
+    let cursor: Bytes
     /// The numbers of the parts that have rows.
     let parts: Set<UInt8>
 
-    var name: String { "chats" }
+    var name: String { Self.fileName }
 
     func encode(into writer: inout ByteWriter) {
-        writer.writeOptional(cursor) { $0.writeCounted($1) }
+        writer.writeCounted(cursor)
         for number in parts.sorted() { writer.write(number) }
     }
 }
 
 extension StoredCursor {
     init(from reader: inout ByteReader) throws {
-        var cursor: Bytes?
+        let cursor: Bytes = try reader.readCounted()
         var parts: Set<UInt8> = []
-        if try reader.readBool() { cursor = try reader.readCounted() }
         while !reader.isAtEnd { parts.insert(try reader.read(UInt8.self)) }
         self.init(cursor: cursor, parts: parts)
     }

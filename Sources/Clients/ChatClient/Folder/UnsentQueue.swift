@@ -8,7 +8,7 @@ struct UnsentQueue {
     private struct Chat {
         /// The oldest first. A slice, so that removing the oldest moves no other.
         var messages: ArraySlice<UnsentMessage> = []
-        /// Has the first and the present client id of each message, so a new id needs no search.
+        /// The client ids that the messages have or had. An id that is not here needs no search.
         var ids: Set<ClientMessageID> = []
         /// The client ids of the batch that have no answer yet.
         var outstanding: Set<ClientMessageID> = []

@@ -5,7 +5,8 @@ import TestSupport
 import Testing
 
 /// Each folder in `Folders` was written by the library of that commit, in a `FolderScene`. Never
-/// change one: apps have such files on their users' devices.
+/// change one: apps have such files on their users' devices. The library of d6506c7f5 writes the
+/// same format as that of 3137a75d.
 @Suite("Folders of releases", .needsOwnProcess, .needsPrograms, .timeLimit(.minutes(5)))
 struct ReleasedFolderTests {
     private static let folders = URL(
@@ -22,6 +23,7 @@ struct ReleasedFolderTests {
 
             try await scene.restart(isOffline: true)
             #expect(!FileManager.default.fileExists(atPath: own.path + "/chats.list"))
+            #expect(FileManager.default.fileExists(atPath: own.path + "/chats.cursor"))
             try await scene.restart(isOffline: true)
             let row = try #require(await scene.anna.storedChats().first)
             #expect(row.title == "Walk" && row.unread == 2 && row.settings.isPinned)

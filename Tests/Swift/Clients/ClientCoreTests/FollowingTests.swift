@@ -41,7 +41,8 @@ struct FollowingTests {
     /// Where the positions of all chats are stored. Each copy of them has another address.
     private static func addressOfPositions(in client: ChatClientInstance) throws -> UInt {
         let positions: Any? = Mirror(reflecting: client).descendant("follower", "chats")
-        try #require(positions != nil)
+        let isFound: Bool = positions != nil
+        try #require(isFound)
         return withUnsafeBytes(of: positions) { $0.load(as: UInt.self) }
     }
 

@@ -80,8 +80,9 @@ final class Sender {
     int? idOf(String key) => int.tryParse(key.split('-')[1]);
     final ids = {...keys.where(owns).map(idOf).nonNulls}.toList()..sort();
     _lastId = ids.lastOrNull ?? 0;
+    final present = keys.toSet();
     for (final id in ids) {
-      if (!keys.contains(_key(id))) {
+      if (!present.contains(_key(id))) {
         // A crash has left the files of a message that was never stored, or is sent.
         await Future.wait(
             keys.where((key) => owns(key) && idOf(key) == id).map(_context.store.remove));

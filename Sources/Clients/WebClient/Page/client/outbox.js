@@ -41,6 +41,9 @@ export class Outbox {
   #context;
   #files;
   #messages = new Map();
+  /** The same messages, in a set for each chat. */
+  #byChat = new Map();
+  #latestTime = 0;
   /** By message, until it changes. */
   #snapshots = new WeakMap();
   #lists = new StableLists();
@@ -67,7 +70,7 @@ export class Outbox {
     this.#hasKept = Boolean(kept);
     for (const message of messages) {
       const isKnown = unmatched.delete(message.key) || this.#messages.has(message.key);
-      if (!isKnown) this.#messages.set(message.key, message);
+      if (!isKnown) this.#insert(message);
     }
     for (const { key, chat } of unmatched.values()) this.#take({ key, chat, isGone: true });
     for (const chat of new Set(this.#queue().map((message) => message.chat))) this.#changed(chat);
@@ -88,7 +91,7 @@ export class Outbox {
   async add(chat, content, client_id, files = []) {
     if (this.#isClosed) throw RookeryError.offline("the client is closed");
     // Times order the messages, so they rise even if the clock goes back.
-    const time = Math.max(Date.now(), (this.#queue().at(-1)?.time ?? 0) + 1);
+    const time = Math.max(Date.now(), this.#latestTime + 1);
     const message = { key: `outbox/${randomHex(16)}`, chat, time, content };
     if (client_id) Object.assign(message, { client_id, isAnswer: true });
     if (files.length > 0) Object.assign(message, this.#files.describe(content, files));
@@ -126,9 +129,22 @@ export class Outbox {
   }
 
   #queue(chat) {
-    return [...this.#messages.values()]
-      .filter((message) => chat === undefined || message.chat === chat)
-      .sort((left, right) => left.time - right.time);
+    const messages = chat === undefined ? this.#messages.values() : this.#byChat.get(chat);
+    return [...(messages ?? [])].sort((left, right) => left.time - right.time);
+  }
+
+  #insert(message) {
+    this.#messages.set(message.key, message);
+    this.#byChat.set(message.chat, (this.#byChat.get(message.chat) ?? new Set()).add(message));
+    this.#latestTime = Math.max(this.#latestTime, message.time);
+  }
+
+  #remove(message) {
+    this.#messages.delete(message.key);
+    this.#byChat.get(message.chat)?.delete(message);
+    if (this.#byChat.get(message.chat)?.size === 0) this.#byChat.delete(message.chat);
+    if (this.#messages.size === 0) this.#latestTime = 0;
+    this.#files.forget(message);
   }
 
   #snapshot(message) {
@@ -153,9 +169,8 @@ export class Outbox {
   #take(update) {
     const message = Object.assign(this.#messages.get(update.key) ?? update, update);
     this.#snapshots.delete(message);
-    if (message.isGone) this.#messages.delete(message.key);
-    else this.#messages.set(message.key, message);
-    if (message.isGone) this.#files.forget(message);
+    if (message.isGone) this.#remove(message);
+    else this.#insert(message);
     if (message.seq) this.#context.events.emit("sent", message);
     this.#changed(message.chat);
   }
