@@ -64,6 +64,16 @@ extension PlantedFault {
             (.raft, "LeaderWasElected", "a replica with a wiped disk is a new voter")
         case .readBeforeOwnTermCommits:
             (.raft, "ReadsAreFresh", "no read before an entry of the leader's term commits")
+        case .confirmationCached:
+            (.plan("rejoining_follower"), "Linearizable", "a confirmation is made for its query")
+        case .learnerConfirms:
+            (.plan("cut_off_learner"), "Linearizable", "a learner's query confirms no leader")
+        case .confirmedTermNotCompared:
+            (.plan("rejoining_follower"), "Linearizable", "a query confirms only its own term")
+        case .supersededReplicaConfirms:
+            (.raft, "ConfirmationsAreValid", "a superseded replica confirms no leader")
+        case .confirmationMatchedByNode:
+            (.raft, "ConfirmationsAreValid", "a wiped node does not confirm as its former voter")
         case .tornTailTakenForDamage: (.log, "DamageIsReal", "recovery cuts a torn last batch")
         case .damageTakenForTornTail:
             (.log, "DamageIsNoticed", "recovery never cuts damaged acknowledged data")

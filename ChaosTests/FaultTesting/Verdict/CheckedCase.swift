@@ -91,6 +91,10 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case oldMessagesToLeaders, oldMessagesToFollowers
     /// Reads that were sent to a leader after its successor had acknowledged a write.
     case pagesAtDeposedLeaders, znodesAtDeposedLeaders
+    /// Queries between nodes whose confirmation saves the leader a round of heartbeats.
+    case confirmedQueries
+    /// Queries that a node has sent to a leader although its own replica was in a later term.
+    case queriesToDeposedLeaders
 
     /// Changes of nodes. A lost node was not running when its removal ended.
     case nodesJoined, nodesDrained, nodesRemoved, lostNodesRemoved, oldDisksRefused, replicasMoved

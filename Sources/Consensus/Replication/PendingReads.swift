@@ -1,4 +1,5 @@
 import Base
+import Raft
 
 /// Queries that wait for a linearizable read: first for a quorum to confirm that this node leads,
 /// then for the state machine to apply the index that was committed by then.
@@ -9,14 +10,43 @@ struct PendingReads: Sendable {
     /// The confirmed batches, each with the log index that must be applied before it is answered.
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
+    /// The queries of the batch after `lastBatch`, until `closeBatch`.
+    private var nextBatch: [QueuedRequest] = []
+    /// For each node, the newest batch that had one of its queries.
+    private var newestBatches: SortedMap<NodeID, RequestID> = SortedMap()
 
     var hasUnconfirmed: Bool { !batches.isEmpty }
     var hasConfirmed: Bool { !confirmed.isEmpty }
 
-    mutating func add(_ queries: [QueuedRequest]) -> RequestID {
+    /// Whether a query of `node` may still wait for the quorum. Batches are confirmed in order.
+    func hasUnconfirmed(of node: NodeID) -> Bool {
+        guard let newest = newestBatches[node] else { return false }
+        let oldest: RequestID = batches.keys.first ?? RequestID(lastBatch + 1)
+        return newest >= oldest
+    }
+
+    /// Adds a query that needs a round of heartbeats to the next batch.
+    mutating func add(_ query: QueuedRequest) {
+        nextBatch.append(query)
+        newestBatches[query.requester.node] = RequestID(lastBatch + 1)
+    }
+
+    /// Adds a query that has brought its own confirmation.
+    mutating func add(_ query: QueuedRequest, confirmedAt index: LogIndex) {
+        if confirmed.last?.index == index {
+            confirmed[confirmed.count - 1].queries.append(query)
+        } else {
+            confirmed.append((index, [query]))
+        }
+    }
+
+    /// Returns the id under which the added queries wait for the quorum; nil if there are none.
+    mutating func closeBatch() -> RequestID? {
+        guard !nextBatch.isEmpty else { return nil }
         lastBatch += 1
         let batch = RequestID(lastBatch)
-        batches[batch] = queries
+        batches[batch] = nextBatch
+        nextBatch = []
         return batch
     }
 
@@ -57,4 +87,6 @@ struct QueuedRequest: Sendable {
     var payload: Bytes
     /// False if the requester wants a reply only when its command fails.
     var needsReply = true
+    /// Set only for a query: see `RoutedRequest.confirmation`.
+    var confirmation: LeaderConfirmation?
 }

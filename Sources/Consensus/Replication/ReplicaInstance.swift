@@ -171,10 +171,20 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             QueuedRequest(requester: requester, payload: command, needsReply: needsReply))
     }
 
-    /// Takes a query. Its answer reflects every command that was acknowledged before this call.
-    public mutating func ask(_ query: Bytes, for requester: Requester) {
+    /// Takes a query. Its answer reflects every command that was acknowledged before this call, or
+    /// before `confirmation` was made if there is one.
+    public mutating func ask(
+        _ query: Bytes, for requester: Requester, confirmedBy confirmation: LeaderConfirmation?
+    ) {
         if !requester.isDeferrable { isDeferringReads = false }
-        queuedQueries.append(QueuedRequest(requester: requester, payload: query))
+        queuedQueries.append(
+            QueuedRequest(requester: requester, payload: query, confirmation: confirmation))
+    }
+
+    /// What this replica can confirm to the leader on `node`, for a query that is sent now.
+    public mutating func confirmation(of node: NodeID) -> LeaderConfirmation? {
+        guard !isStopped else { return nil }
+        return raft.confirmation(of: node)
     }
 
     /// Hands the commands and queries of this turn to Raft.
@@ -210,8 +220,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         // heartbeats then share network frames.
         let interval = deferral.nanoseconds
         readDeferralEnd = now + .nanoseconds(interval - abs(now.nanoseconds % interval))
-        // A sole voter needs no heartbeats, and has answered already. So deferring would save
-        // nothing.
+        // Deferring saves nothing if the queries needed no heartbeats, as at a sole voter.
         isDeferringReads = reads.hasUnconfirmed
     }
 
@@ -276,9 +285,21 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             }
             return queuedQueries.removeAll()
         }
-        let batch = reads.add(queuedQueries)
+        for query in queuedQueries {
+            // A query must not overtake an earlier one of its node that waits for a round.
+            if let confirmation = query.confirmation,
+                !reads.hasUnconfirmed(of: query.requester.node),
+                let index = raft.readIndex(confirmedBy: confirmation)
+            {
+                reads.add(query, confirmedAt: index)
+            } else {
+                reads.add(query)
+            }
+        }
         queuedQueries.removeAll(keepingCapacity: true)
-        raft.requestRead(batch, at: now, into: &raftDirectives)
+        if let batch = reads.closeBatch() {
+            raft.requestRead(batch, at: now, into: &raftDirectives)
+        }
         translate(at: now, into: &directives)
     }
 

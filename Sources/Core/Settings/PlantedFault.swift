@@ -35,6 +35,16 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A new replica on a wiped disk is taken for the voter that its node had before.
     case wipedDiskVotesAsOld
     case readBeforeOwnTermCommits
+    /// A query confirms a leader that its replica has followed earlier.
+    case confirmationCached
+    /// A learner's query confirms the leader.
+    case learnerConfirms
+    /// A voter's query confirms any leader, whatever the voter's term.
+    case confirmedTermNotCompared
+    /// A replica confirms its old leader although it knows that the group was recovered.
+    case supersededReplicaConfirms
+    /// The query of a new replica on a wiped disk counts as that of its node's former voter.
+    case confirmationMatchedByNode
 
     // MARK: The write-ahead log
 

@@ -142,10 +142,14 @@ extension NodeInstance {
         _ directive: RequestRouter<RequestPurpose>.Directive, at moment: Moment
     ) {
         switch directive {
-        case .send(let request, let node):
+        case .send(var request, let node):
             if node == plan.node {
                 handleRequest(request, from: node, at: moment)
             } else if peers.isOpen(node, .bulk) {
+                // The read has begun by now, so the replica's present state counts for it.
+                if request.kind == .query, tables.format.has(.confirmingQueries), isReady {
+                    request.confirmation = replicas.confirmation(of: node, in: request.group)
+                }
                 peers.send(request, to: node)
             } else {
                 // There is no link to that node. Treat that as its answer that it does not lead.
@@ -204,7 +208,10 @@ extension NodeInstance {
         }
         if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
-        case .query: replicas.ask(request.payload, for: requester, in: request.group)
+        case .query:
+            replicas.ask(
+                request.payload, for: requester, in: request.group,
+                confirmedBy: request.confirmation)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)

@@ -348,15 +348,32 @@ public struct ReplicaSet: Sendable {
         pulses.recordRequest(to: group)
     }
 
-    public mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
+    public mutating func ask(
+        _ query: Bytes, for requester: Requester, in group: ReplicaGroupID,
+        confirmedBy confirmation: LeaderConfirmation?
+    ) {
         isAsked = true
         switch slots[group] {
-        case .coordination: coordination[0].ask(query, for: requester)
-        case .membership(let index): membership[index].ask(query, for: requester)
-        case .messages(let index): messages[index].ask(query, for: requester)
+        case .coordination: coordination[0].ask(query, for: requester, confirmedBy: confirmation)
+        case .membership(let index):
+            membership[index].ask(query, for: requester, confirmedBy: confirmation)
+        case .messages(let index):
+            messages[index].ask(query, for: requester, confirmedBy: confirmation)
         case nil: return
         }
         pulses.recordRequest(to: group)
+    }
+
+    /// What this node's replica can confirm to the leader on `node`, for a query that is sent now.
+    public mutating func confirmation(
+        of node: NodeID, in group: ReplicaGroupID
+    ) -> LeaderConfirmation? {
+        switch slots[group] {
+        case .coordination: return coordination[0].confirmation(of: node)
+        case .membership(let index): return membership[index].confirmation(of: node)
+        case .messages(let index): return messages[index].confirmation(of: node)
+        case nil: return nil
+        }
     }
 
     /// Begins to change the group's Raft configuration.

@@ -47,6 +47,7 @@ extension SimulatedCluster {
                     let sent = request(routed.request, group, from: node, to: other)
                     replies.sent(sent, by: nodes[node].processNumber, into: &violations)
                     try checkHandOver(of: routed, as: sent)
+                    if routed.kind == .query { countQuery(routed, from: node, to: other) }
                     if group == GroupNumbers.coordination { slow.treeReader = node }
                 case .reply:
                     let (id, result) = try RequestResult.decode(section.body)
@@ -62,6 +63,20 @@ extension SimulatedCluster {
             violations.append(Violation("FramesAreWellFormed", "n\(node + 1): \(error)"))
         }
         if hasVoted { endVoter(node) }
+    }
+
+    /// Judges the query by the state of the two replicas at the time when it leaves.
+    private mutating func countQuery(_ query: RoutedRequest, from sender: Int, to receiver: Int) {
+        var (senderTerm, isDeposed, isConfirmed): (Term, Bool, Bool) = (.zero, false, false)
+        nodes[sender].forEachReplica { if $0.group == query.group { senderTerm = $0.term } }
+        nodes[receiver].forEachReplica { raft in
+            guard raft.group == query.group, raft.role == .leader else { return }
+            isDeposed = raft.term < senderTerm
+            guard let confirmation = query.confirmation else { return }
+            isConfirmed = raft.readIndex(confirmedBy: confirmation) != nil
+        }
+        if isDeposed { count(.queriesToDeposedLeaders) }
+        if isConfirmed { count(.confirmedQueries) }
     }
 
     func peer(of node: Int, over connection: ConnectionID) -> NodeID? {

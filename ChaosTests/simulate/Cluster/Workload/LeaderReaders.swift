@@ -8,7 +8,8 @@ import Raft
 import ZooKeeperWire
 
 /// Looks for stale reads. As soon as a client has an acknowledgement, clients read at each node
-/// that still takes itself for the leader of that group, although a later term has one.
+/// that still takes itself for the leader of that group, although a later term has one. They also
+/// read pages at the nodes that still follow such a leader.
 ///
 /// That lasts a fraction of a second, so random reads seldom reach such a node. The nodes' state
 /// only aims the reads. `Linearizable` and `OrderIsReal` judge the pages, and
@@ -78,12 +79,33 @@ struct LeaderReaders: Sendable {
         return leaders.filter { own in leaders.contains { $0.term > own.term } }.map(\.node)
     }
 
+    /// The nodes whose replicas follow one of `leaders`, although a later term has a leader.
+    private static func followers(
+        of leaders: [Int], in group: ReplicaGroupID, _ cluster: inout SimulatedCluster
+    ) -> [Int] {
+        guard !leaders.isEmpty, let newest = cluster.leaders(of: group).map(\.term).max() else {
+            return []
+        }
+        var found: [Int] = []
+        for node in cluster.nodes.indices where !leaders.contains(node) {
+            cluster.nodes[node].forEachReplica { raft in
+                guard raft.group == group, raft.term < newest, let leader = raft.leader else {
+                    return
+                }
+                if leaders.contains(Int(leader.rawValue) - 1) { found.append(node) }
+            }
+        }
+        return found
+    }
+
     private mutating func readPage(
         after send: History.Send, token: Bytes, _ cluster: inout SimulatedCluster
     ) {
         let group: ReplicaGroupID = cluster.growth.messageGroup(of: send.chat)
         let request: Request = Request(.read(send.chat, after: nil)).with(token)
-        for node in Self.deposedLeaders(of: group, &cluster) {
+        let deposed: [Int] = Self.deposedLeaders(of: group, &cluster)
+        let followers: [Int] = Self.followers(of: deposed, in: group, &cluster)
+        for node in deposed + followers {
             guard reads.count(where: { $0.node == node }) < Self.readsMaximum,
                 let connection = cluster.beginDirectCall(request, to: node)
             else { continue }

@@ -63,6 +63,8 @@ struct ClientRequest: Sendable {
     let operation: UInt32
     /// A write makes `count` proposals. Only the last one is the client's command.
     let kind: OperationKind
+    /// For a read: what the replica on the client's host has confirmed.
+    let confirmation: LeaderConfirmation?
 }
 
 enum OperationKind: Hashable, Sendable {

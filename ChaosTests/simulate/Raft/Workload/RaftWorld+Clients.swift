@@ -50,11 +50,23 @@ extension RaftWorld {
         let asked = clients.all[client]
         let deadline = now.advanced(by: RaftClients.timeout)
         clients.all[client].givesUpAt = deadline.nanoseconds
+        let confirmation: LeaderConfirmation? = takeConfirmation(for: asked)
         let request = ClientRequest(
-            client: client, operation: asked.operation, kind: asked.kind)
+            client: client, operation: asked.operation, kind: asked.kind,
+            confirmation: confirmation)
         let delay = 20 * Nanoseconds.microsecond + clients.random.delay(around: layout.delayMean)
         events.schedule(.request(request, host: asked.target), at: now.advanced(by: delay))
         events.schedule(.client(client, operation: asked.operation), at: deadline)
+    }
+
+    /// Reads pass through each host in turn, whose replica may confirm the leader.
+    private mutating func takeConfirmation(for asked: RaftClients.Client) -> LeaderConfirmation? {
+        let host: Int = Int(asked.operation) % hosts.count
+        guard asked.kind == .read, hosts[host].status == .running else { return nil }
+        let target: NodeID = hosts[asked.target].node
+        guard let confirmation = hosts[host].raft.confirmation(of: target) else { return nil }
+        checkSupersededCopy(of: host, confirming: target)
+        return confirmation
     }
 
     /// A client receives a response.
@@ -114,7 +126,14 @@ extension RaftWorld {
         case .read:
             let moment = hosts[host].clock.monotonic(at: now)
             let id = RequestID(UInt64(request.client) << 32 | UInt64(request.operation))
-            hosts[host].raft.requestRead(id, at: moment, into: &directives)
+            if let confirmation = request.confirmation,
+                let index = hosts[host].raft.readIndex(confirmedBy: confirmation)
+            {
+                checkQuorum(of: confirmation, at: host)
+                directives.append(.readReady([id], at: index))
+            } else {
+                hosts[host].raft.requestRead(id, at: moment, into: &directives)
+            }
         case .write(let count): propose(request, count, host)
         }
         finishStep(host)

@@ -4,7 +4,9 @@ import Settings
 // Linearizable reads without writing to the log: ReadIndex (Ongaro's thesis, §6.4).
 //
 // A leader may have been deposed without knowing it. So before it answers a read, it sends a
-// numbered *round* of heartbeats, and waits until a quorum has confirmed that round.
+// numbered *round* of heartbeats, and waits until a quorum has confirmed that round. A query
+// from a follower can bring that follower's confirmation along. If the two replicas are a quorum,
+// the read needs no round.
 extension RaftInstance {
     /// Asks for an index at which the read may be answered. `readReady` or `readRefused` follows,
     /// now or later.
@@ -18,6 +20,44 @@ extension RaftInstance {
         leadership?.reads.add(id)
         beginReadRound(at: now, into: &directives)
         finishStep(at: now, into: &directives)
+    }
+
+    /// What this replica can confirm to the leader on `node`, for a query that is sent now. Nil
+    /// unless it follows that leader, and would respond to its heartbeat.
+    public mutating func confirmation(of node: NodeID) -> LeaderConfirmation? {
+        var followed: RaftMember? = leaderMember
+        if isPlanted(.confirmedTermNotCompared) { followed = configuration.voter(on: node) }
+        // Unlike `isSuperseded`, this also holds for a voter that has no configuration yet.
+        var knowsLaterEra: Bool = newestEra > era
+        if isPlanted(.supersededReplicaConfirms) { knowsLaterEra = false }
+        var confirmation: LeaderConfirmation?
+        if let followed, followed.node == node, role != .leader, !knowsLaterEra, !isRemoved {
+            confirmation = LeaderConfirmation(
+                follower: identity.member, leader: followed, term: term)
+        }
+        if isPlanted(.confirmationCached) {
+            if let confirmation { cachedConfirmations[node] = confirmation }
+            return cachedConfirmations[node]
+        }
+        return confirmation
+    }
+
+    /// The index at which the read that came with `confirmation` may be answered. Nil if the read
+    /// needs a round, and so `requestRead`.
+    public func readIndex(confirmedBy confirmation: LeaderConfirmation) -> LogIndex? {
+        var isOwnTerm: Bool = confirmation.term == term
+        if isPlanted(.confirmedTermNotCompared) { isOwnTerm = true }
+        var follower: RaftMember = confirmation.follower
+        if isPlanted(.confirmationMatchedByNode) {
+            follower = configuration.voter(on: follower.node) ?? follower
+        }
+        guard role == .leader, confirmation.leader == identity.member, isOwnTerm, knowsCommitIndex,
+            let position = electorate.position(of: follower)
+        else { return nil }
+        // A leader that is being removed has no vote.
+        let own: Electorate.Voters = electorate.ownPosition.map { electorate.bit($0) } ?? 0
+        if isPlanted(.learnerConfirms), !electorate.isVoter(position) { return commitIndex }
+        return electorate.hasQuorum(own | electorate.bit(position)) ? commitIndex : nil
     }
 
     /// Begins a round of heartbeats for the waiting reads, unless `ReadQueue.roundsMaximum` rounds

@@ -116,6 +116,8 @@ public struct RaftInstance: Sendable {
     /// The entries that were last received, proposed or read from the log. The write and the next
     /// follower that need the same entries share this array. Cleared at the end of each call.
     var recentEntries: (first: LogIndex, entries: [LogEntry])?
+    /// Used only by a planted fault, a deliberate bug for tests of the simulator.
+    var cachedConfirmations: SortedMap<NodeID, LeaderConfirmation> = SortedMap()
 
     /// Starts as a follower without a known leader. Everything in `recovery` is durable.
     ///

@@ -1,4 +1,5 @@
 public import Base
+public import Raft
 
 /// A query or command for the leader of a replica group, on its way between nodes.
 public struct RoutedRequest: Hashable, Sendable {
@@ -27,10 +28,13 @@ public struct RoutedRequest: Hashable, Sendable {
     /// its result then travel together with later messages, a command joins the next append to the
     /// log, and a query may wait for the next round of heartbeats.
     public var isDeferrable: Bool
+    /// For a query: that the sender's replica followed the receiver when the query left. That can
+    /// save the leader a round of heartbeats. It is made anew each time the query is sent.
+    public var confirmation: LeaderConfirmation?
 
     public init(
         request: RequestID, group: ReplicaGroupID, stream: UInt64, kind: Kind, payload: Bytes,
-        isDeferrable: Bool = false
+        isDeferrable: Bool = false, confirmation: LeaderConfirmation? = nil
     ) {
         self.request = request
         self.group = group
@@ -38,23 +42,23 @@ public struct RoutedRequest: Hashable, Sendable {
         self.kind = kind
         self.payload = payload
         self.isDeferrable = isDeferrable
+        self.confirmation = confirmation
     }
 
     /// Encodes everything but the group, which the enclosing message between the nodes names.
     public func encoded() -> Bytes {
-        var writer = ByteWriter(reserving: 24 + payload.count)
+        var writer = ByteWriter(reserving: 56 + payload.count)
         encode(into: &writer)
         return writer.take()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        // The fields before the payload take at most 21 bytes.
-        writer.write(atMost: 21 + payload.count) { pen in
+        writer.write(atMost: 17) { pen in
             pen.writeLittleEndian(request.rawValue)
             pen.writeLittleEndian(stream)
             pen.write(kind.rawValue | (isDeferrable ? Self.deferrableBit : 0))
-            pen.writeCounted(payload)
         }
+        writer.write(added: .leaderConfirmation, confirmation, before: payload)
     }
 
     public init(group: ReplicaGroupID, decoding bytes: Bytes) throws(DecodeFailure) {
@@ -68,7 +72,7 @@ public struct RoutedRequest: Hashable, Sendable {
             throw .invalid(what: "request kind \(rawKind)", offset: reader.offset - 1)
         }
         self.kind = kind
-        payload = try reader.readCounted()
+        (confirmation, payload) = try reader.read(added: .leaderConfirmation)
         try reader.expectEnd()
     }
 }

@@ -18,6 +18,8 @@ public enum AddedField: UInt16, CaseIterable, Sendable {
     case example = 0
     /// In a chat's row: the last entry whose digest covers its content.
     case digestBoundary = 1
+    /// In a query between nodes: that the sender's replica follows the receiver.
+    case leaderConfirmation = 3
     /// In a query for profiles: whom the viewer may see by id.
     case viewerScope = 5
     /// In an account: the group chats that the user had accepted and is no longer in.

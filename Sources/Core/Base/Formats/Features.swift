@@ -186,6 +186,9 @@ extension Feature {
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.
     @inlinable public static var commandsCountAfterwards: Self { Self(since: .eighth) }
+    /// A follower's query confirms its leader, which then often needs no round of heartbeats.
+    /// Before, every read waited for such a round.
+    @inlinable public static var confirmingQueries: Self { Self(since: .eighth) }
     /// Every election begins a timeline, in which ids and zxids jump ahead, and groups check the
     /// positions in cursors. Before, a return to copies of the disks gave the same numbers again.
     @inlinable public static var electionTimelines: Self { Self(since: .eighth) }

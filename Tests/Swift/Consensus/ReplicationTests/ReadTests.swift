@@ -138,6 +138,92 @@ struct ReadTests {
         #expect(cluster.takeReplies(1) == [requester: [.done("1 lines")]])
     }
 
+    /// Member 0 leads, and has applied one command.
+    private func ledCluster() throws -> ReplicaCluster {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        cluster.carryOut(["a"], at: 0)
+        _ = cluster.takeSaid(0)
+        return cluster
+    }
+
+    @Test func needsNoRoundIfAVoterHasConfirmedIt() throws {
+        var cluster = try ledCluster()
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let requester = cluster.ask(0, confirmedBy: confirmation)
+        cluster.endTurn(0)
+        #expect(cluster.mail.isEmpty)
+        let replies = cluster.takeReplies(0)
+        #expect(replies == [requester: [.done("1 lines")]])
+    }
+
+    @Test func isNotConfirmedByAnotherQuery() throws {
+        var cluster = try ledCluster()
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let confirmed = cluster.ask(0, confirmedBy: confirmation)
+        let plain = cluster.ask(0)
+        cluster.endTurn(0)
+        let early = cluster.takeReplies(0)
+        #expect(early == [confirmed: [.done("1 lines")]])
+        cluster.settle()
+        let late = cluster.takeReplies(0)
+        #expect(late == [plain: [.done("1 lines")]])
+    }
+
+    @Test(arguments: [true, false])
+    func overtakesNoEarlierQueryOfItsNode(isInSameTurn: Bool) throws {
+        var cluster = try ledCluster()
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let first = cluster.ask(0)
+        if !isInSameTurn { cluster.endTurn(0) }
+        let second = cluster.ask(0, confirmedBy: confirmation)
+        cluster.endTurn(0)
+        cluster.settle()
+        var order: [Requester] = []
+        for case .reply(let requester, _) in cluster.takeSaid(0) { order.append(requester) }
+        #expect(order == [first, second])
+        // Nothing waits any more, so the next one needs no round.
+        let fresh = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let third = cluster.ask(0, confirmedBy: fresh)
+        cluster.endTurn(0)
+        let replies = cluster.takeReplies(0)
+        #expect(replies == [third: [.done("1 lines")]])
+    }
+
+    @Test func isNotConfirmedToAReplacedLeaderByAFollowerThatRejoins() throws {
+        var cluster = try ledCluster()
+        cluster.members[0].isCutOff = true
+        cluster.elect(1)
+        cluster.carryOut(["b"], at: 1)
+        #expect(cluster.members[0].replica.isLeader && cluster.texts(1) == ["a", "b"])
+        let confirmation = cluster.members[2].replica.confirmation(of: NodeID(1))
+        #expect(confirmation == nil)
+        // Nor does the confirmation of its successor help the old leader.
+        let misled = cluster.members[2].replica.confirmation(of: NodeID(2))
+        #expect(misled != nil)
+        let requester = cluster.ask(0, confirmedBy: misled)
+        cluster.endTurn(0)
+        let replies = cluster.takeReplies(0)
+        #expect(replies[requester] == nil)
+    }
+
+    @Test func isNotConfirmedByAStoppedReplica() throws {
+        var cluster = try ledCluster()
+        let last = cluster.members[1].replica.raft.lastIndex
+        let term = cluster.members[1].replica.term
+        let rules = RulesEntry(MachineRules(version: .max)).encoded()
+        let unknown = LogEntry(index: last.next, term: term, kind: .rules, payload: rules)
+        let append = RaftMessage.append(
+            .init(
+                term: term, previous: .init(index: last, term: term), commit: last.next, round: 0,
+                entries: [unknown]))
+        cluster.hand(.message(append), from: 0, to: 1)
+        cluster.settle()
+        #expect(cluster.members[1].replica.isStopped)
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        #expect(confirmation == nil)
+    }
+
     @Test func isRefusedByWhoeverDoesNotLead() throws {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)

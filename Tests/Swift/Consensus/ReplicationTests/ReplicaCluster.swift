@@ -120,11 +120,14 @@ struct ReplicaCluster {
         return requester
     }
 
-    mutating func ask(_ index: Int, isDeferrable: Bool = false) -> Requester {
+    mutating func ask(
+        _ index: Int, isDeferrable: Bool = false,
+        confirmedBy confirmation: LeaderConfirmation? = nil
+    ) -> Requester {
         lastRequest += 1
         let requester = Requester(
             node: NodeID(9), request: RequestID(lastRequest), isDeferrable: isDeferrable)
-        members[index].replica.ask("count", for: requester)
+        members[index].replica.ask("count", for: requester, confirmedBy: confirmation)
         return requester
     }
 

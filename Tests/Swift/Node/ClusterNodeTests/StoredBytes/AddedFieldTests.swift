@@ -4,6 +4,8 @@ import Membership
 import MembershipWire
 import MessageWire
 import Messages
+import Raft
+import Replication
 import Testing
 
 @Suite("Bytes of added fields")
@@ -73,6 +75,30 @@ struct AddedFieldTests {
         static func == (left: Self, right: Self) -> Bool { left.encoded() == right.encoded() }
     }
 
+    /// A query as it is in a section between nodes, after its length.
+    private struct ConfirmedQuery: ByteCodable, Equatable {
+        let query: RoutedRequest
+
+        init() {
+            query = RoutedRequest(
+                request: RequestID(6), group: ReplicaGroupID(1), stream: 7, kind: .query,
+                payload: "a", confirmation: AddedFieldTests.confirmation)
+        }
+
+        func encode(into writer: inout ByteWriter) { writer.writeCounted(query.encoded()) }
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            let bytes: Bytes = try reader.readCounted()
+            query = try RoutedRequest(group: ReplicaGroupID(1), decoding: bytes)
+        }
+    }
+
+    static var confirmation: LeaderConfirmation {
+        LeaderConfirmation(
+            follower: RaftMember(node: NodeID(1), replica: ReplicaID(2)),
+            leader: RaftMember(node: NodeID(3), replica: ReplicaID(4)), term: Term(5))
+    }
+
     private static var formerChat: Stored<UserExtras> {
         var extras = UserExtras()
         extras.recordDeparture(from: ChatID(2))
@@ -108,6 +134,7 @@ struct AddedFieldTests {
         switch field {
         case .example: (Example(), .eighth)
         case .digestBoundary: (UpgradedChat(), .eighth)
+        case .leaderConfirmation: (ConfirmedQuery(), .eighth)
         case .viewerScope: (Viewer(UserID(1), scope: .relatedOrListed), .eighth)
         case .formerChats: (formerChat, .eighth)
         case .blockedStrangers: (blockedStranger, .eighth)

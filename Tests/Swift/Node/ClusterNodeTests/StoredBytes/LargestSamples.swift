@@ -670,7 +670,7 @@ enum LargestSamples {
                 (accountQueries.map { $0.encoded() } + messages.map { $0.encoded() }).map {
                     RoutedRequest(
                         request: RequestID(.max), group: ReplicaGroupID(.max), stream: .max,
-                        kind: .query, payload: $0
+                        kind: .query, payload: $0, confirmation: AddedFieldTests.confirmation
                     ).encoded()
                 })
         case .reply:
