@@ -71,14 +71,13 @@ struct ConfirmationTests {
 
     @Test("needs both majorities of a joint configuration")
     func joint() {
-        var bench = leader(
-            of: RaftConfiguration(voters: [m(1), m(2), m(3)], learners: [m(4)]))
-        bench.receive(matched(2, 1), from: 4)
+        var bench = Bench.settledLeader(
+            RaftConfiguration(voters: [m(1), m(2), m(3)], learners: [m(4)]))
         bench.step { _ = $0.change(.setVoters([n(1), n(2), n(4)]), at: $1, into: &$2) }
         #expect(bench.instance.configuration.isJoint)
-        #expect(index(at: bench, from: m(2)) == i(1))
-        #expect(index(at: bench, from: m(3)) == nil)
-        #expect(index(at: bench, from: m(4)) == nil)
+        #expect(index(at: bench, from: m(2), term: 1) == i(1))
+        #expect(index(at: bench, from: m(3), term: 1) == nil)
+        #expect(index(at: bench, from: m(4), term: 1) == nil)
     }
 
     @Test("names the leader that the replica follows now, and goes to no other node")

@@ -211,7 +211,8 @@ struct ReadTests {
         var cluster = try ledCluster()
         let last = cluster.members[1].replica.raft.lastIndex
         let term = cluster.members[1].replica.term
-        let rules = RulesEntry(MachineRules(version: .max)).encoded()
+        let newer = MachineRules(version: MachineRules.newestVersion(in: .newest) + 1)
+        let rules = RulesEntry(newer).encoded()
         let unknown = LogEntry(index: last.next, term: term, kind: .rules, payload: rules)
         let append = RaftMessage.append(
             .init(
