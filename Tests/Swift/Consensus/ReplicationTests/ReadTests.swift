@@ -218,6 +218,7 @@ struct ReadTests {
             .init(
                 term: term, previous: .init(index: last, term: term), commit: last.next, round: 0,
                 entries: [unknown]))
+        cluster.members[0].isCutOff = true
         cluster.hand(.message(append), from: 0, to: 1)
         cluster.settle()
         #expect(cluster.members[1].replica.isStopped)
