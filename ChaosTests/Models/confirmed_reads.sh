@@ -47,6 +47,6 @@ check "ROLLBACK COMPARE" ANY_LEADER fails BUILT holds
 check "RECOVERY" ROUND fails BUILT fails
 check "RECOVERY COMPARE" SUPERSEDED fails BUILT holds
 check "ROLLBACK RECOVERY COMPARE ENTRIES=3" BUILT holds
-check "CHANGE ROLLBACK COMPARE ENTRIES=3" BUILT holds
 check "CHANGE RECOVERY COMPARE ENTRIES=3" BUILT holds
+# CHANGE with ROLLBACK is left out, because its search needs gigabytes of memory.
 exit "$status"
