@@ -89,7 +89,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case slowFailovers, slowTransfers, slowReplacements
     /// Raft messages of an earlier term that a held link delivered after its leader's re-election.
     case oldMessagesToLeaders, oldMessagesToFollowers
-    /// Reads that were sent to a leader after its successor had acknowledged a write.
+    /// Reads that were sent to a leader, or pages to one of its followers, after its successor had
+    /// acknowledged a write.
     case pagesAtDeposedLeaders, znodesAtDeposedLeaders
     /// Queries between nodes whose confirmation saves the leader a round of heartbeats.
     case confirmedQueries

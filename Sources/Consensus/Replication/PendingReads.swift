@@ -10,30 +10,35 @@ struct PendingReads: Sendable {
     /// The confirmed batches, each with the log index that must be applied before it is answered.
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
-    /// The queries of the batch after `lastBatch`, until `closeBatch`.
-    private var nextBatch: [QueuedRequest] = []
-    /// For each node, the newest batch that had one of its queries.
+    /// For each node, the newest batch in which one of its queries needed a round.
     private var newestBatches: SortedMap<NodeID, RequestID> = SortedMap()
+    /// No batch is answered before this index is applied. A query that has joined a batch after its
+    /// round began may need a later index than the round gives.
+    private var indexMinimum: LogIndex = .zero
 
     var hasUnconfirmed: Bool { !batches.isEmpty }
     var hasConfirmed: Bool { !confirmed.isEmpty }
+    private var openBatch: RequestID { RequestID(lastBatch + 1) }
 
-    /// Whether a query of `node` may still wait for the quorum. Batches are confirmed in order.
-    func hasUnconfirmed(of node: NodeID) -> Bool {
-        guard let newest = newestBatches[node] else { return false }
-        let oldest: RequestID = batches.keys.first ?? RequestID(lastBatch + 1)
-        return newest >= oldest
-    }
-
-    /// Adds a query that needs a round of heartbeats to the next batch.
+    /// Adds a query that needs a round of heartbeats. Call `closeBatch` after the last one.
     mutating func add(_ query: QueuedRequest) {
-        nextBatch.append(query)
-        newestBatches[query.requester.node] = RequestID(lastBatch + 1)
+        let batch: RequestID = openBatch
+        batches[batch, default: []].append(query)
+        newestBatches[query.requester.node] = batch
     }
 
     /// Adds a query that has brought its own confirmation.
+    ///
+    /// It must not overtake an earlier query of its node that waits for a round. So it joins that
+    /// query's batch. If it began a round of its own, the node's next query would have to wait for
+    /// that one, and a busy node would never get back to reads without rounds.
     mutating func add(_ query: QueuedRequest, confirmedAt index: LogIndex) {
-        if confirmed.last?.index == index {
+        if let newest = newestBatches[query.requester.node],
+            let batch = batches.keys.last(where: { $0 <= newest })
+        {
+            batches[batch, default: []].append(query)
+            indexMinimum = index
+        } else if confirmed.last?.index == index {
             confirmed[confirmed.count - 1].queries.append(query)
         } else {
             confirmed.append((index, [query]))
@@ -42,18 +47,16 @@ struct PendingReads: Sendable {
 
     /// Returns the id under which the added queries wait for the quorum; nil if there are none.
     mutating func closeBatch() -> RequestID? {
-        guard !nextBatch.isEmpty else { return nil }
+        let batch: RequestID = openBatch
+        guard batches.keys.last == batch else { return nil }
         lastBatch += 1
-        let batch = RequestID(lastBatch)
-        batches[batch] = nextBatch
-        nextBatch = []
         return batch
     }
 
     mutating func confirm(_ ids: [RequestID], at index: LogIndex) {
         for batch in ids {
             guard let queries = batches.removeValue(forKey: batch) else { continue }
-            confirmed.append((index, queries))
+            confirmed.append((max(index, indexMinimum), queries))
         }
     }
 

@@ -290,9 +290,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             return queuedQueries.removeAll()
         }
         for query in queuedQueries {
-            // A query must not overtake an earlier one of its node that waits for a round.
             if let confirmation = query.confirmation,
-                !reads.hasUnconfirmed(of: query.requester.node),
                 let index = raft.readIndex(confirmedBy: confirmation)
             {
                 reads.add(query, confirmedAt: index)

@@ -23,7 +23,8 @@ import Base
 /// - Votes, candidacies with their log, and acknowledgements are sent only after their data is
 ///   durable (`SentIsDurable`).
 /// - I10, I13: reads and writes take effect after everything that was reported before they began,
-///   and a retried write takes effect once (`ReadsAreFresh`).
+///   and a retried write takes effect once (`ReadsAreFresh`). A read goes without a round only if
+///   the leader and the follower that confirms it are a quorum (`ConfirmationsAreValid`).
 /// - I11: the last configuration in the log applies (`LastConfigurationIsInForce`). I12: any two
 ///   quorums that may decide at the same time overlap, and no change begins before an entry of the
 ///   leader's own term is committed (`QuorumsMeet`, `ChangesFollowOwnTerm`).

@@ -24,6 +24,8 @@ extension RaftInstance {
 
     /// What this replica can confirm to the leader on `node`, for a query that is sent now. Nil
     /// unless it follows that leader, and would respond to its heartbeat.
+    ///
+    /// It changes nothing, but is `mutating` so that the compiler does not copy the instance.
     public mutating func confirmation(of node: NodeID) -> LeaderConfirmation? {
         var followed: RaftMember? = leaderMember
         if isPlanted(.confirmedTermNotCompared) { followed = configuration.voter(on: node) }

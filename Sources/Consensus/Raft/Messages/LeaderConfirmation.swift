@@ -6,7 +6,9 @@ public import Base
 /// it was made, so it must never be kept for a later query.
 public struct LeaderConfirmation: Hashable, Sendable {
     public let follower: RaftMember
-    /// The term alone would not do. After the rollback of a disk, a term can have two leaders.
+    /// The term alone would not do. Suppose that n1 votes for n3 in term 5, its disk goes back
+    /// unnoticed, and it votes for n2 in term 5. It then follows n2 and ignores n3's heartbeats,
+    /// but its term would still let n3 answer without n2's writes.
     public let leader: RaftMember
     public let term: Term
 

@@ -190,6 +190,41 @@ struct ReadTests {
         #expect(replies == [third: [.done("1 lines")]])
     }
 
+    @Test func beginsNoRoundBehindAnEarlierQueryOfItsNode() throws {
+        var cluster = try ledCluster()
+        let first = cluster.ask(0)
+        cluster.endTurn(0)
+        let heartbeatsCount = cluster.mail.count
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let second = cluster.ask(0, confirmedBy: confirmation)
+        cluster.endTurn(0)
+        #expect(cluster.mail.count == heartbeatsCount)
+        cluster.settle()
+        let replies = cluster.takeReplies(0)
+        #expect(replies == [first: [.done("1 lines")], second: [.done("1 lines")]])
+    }
+
+    @Test func seesWhatWasCommittedAfterTheRoundThatItJoinsBegan() throws {
+        var cluster = try ReplicaCluster(3) { $0.raft.applyEntriesMaximum = 1 }
+        cluster.elect(0)
+        cluster.pass(.milliseconds(100))
+        for text in ["a", "b", "c"] { _ = cluster.propose(text, at: 0) }
+        cluster.endTurn(0)
+        cluster.settleOnce()
+        _ = cluster.ask(0)
+        cluster.endTurn(0)
+        // Acknowledgements from before the round commit all three, but only one is applied.
+        cluster.settleOnce()
+        #expect(cluster.texts(0) == ["a"])
+        let confirmation = cluster.members[1].replica.confirmation(of: NodeID(1))
+        let requester = cluster.ask(0, confirmedBy: confirmation)
+        cluster.endTurn(0)
+        cluster.settle()
+        cluster.pass(.milliseconds(100))
+        let replies = cluster.takeReplies(0)
+        #expect(replies[requester] == [.done("3 lines")])
+    }
+
     @Test func isNotConfirmedToAReplacedLeaderByAFollowerThatRejoins() throws {
         var cluster = try ledCluster()
         cluster.members[0].isCutOff = true
