@@ -29,7 +29,15 @@ extension ChatState {
         // A membership group that has lost the deletion in a recovery may decide further changes.
         guard !isDeleted else { return recordChange() }
         let wasComplete: Bool = hasAllFormerMembers
-        defer { recordFormerMembers(wasComplete: wasComplete, under: rules) }
+        let reply: MessageReply = carryOut(change, at: position, under: rules, into: &effects)
+        recordFormerMembers(wasComplete: wasComplete, under: rules)
+        return reply
+    }
+
+    private mutating func carryOut(
+        _ change: MembershipChange, at position: AppliedPosition, under rules: MessageRules,
+        into effects: inout [AppliedChange]
+    ) -> MessageReply {
         // An import may ask for an earlier time. `entryTime` keeps it from going before the last
         // entry.
         var position = position

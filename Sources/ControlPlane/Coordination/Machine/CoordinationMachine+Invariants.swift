@@ -5,8 +5,8 @@ internal import ZooKeeperWire
 //
 // - Each znode is reached from the root, and found by its path. Its path continues its parent's.
 // - The counts and sizes of the tree and of each subtree equal what the znodes add up to.
-// - An ephemeral znode has no children. Its session lists it in the order of paths, and sessions list
-//   nothing else.
+// - An ephemeral znode has no children. Its session lists it in the order of paths, and sessions
+//   list nothing else.
 // - `closing` has exactly the sessions that have ended, but are still in `sessions` while their
 //   ephemeral znodes are being deleted.
 // - No multi (a transaction of several operations) is half applied.
