@@ -79,8 +79,10 @@ class Cluster:
             if kind == b"done":
                 self.now, self.wall_milliseconds = int(number), int(wall)
                 for receiver, report, data in received:
-                    expect(report == b"client", f"node {receiver.node} has closed a connection")
-                    receiver.receive(data)
+                    if report == b"client":
+                        receiver.receive(data)
+                    else:
+                        expect(receiver.may_close, f"node {receiver.node} has closed a connection")
                 return json.loads(payload)
             if kind == b"log":
                 self.seen[json.loads(payload)["event"]] += 1
@@ -120,6 +122,7 @@ class Connection:
     """An HTTP connection. An answer whose status does not begin with `status` fails the run."""
 
     status = b"2"
+    may_close = False
 
     def __init__(self, cluster: Cluster, node: int, command: str = "connect") -> None:
         cluster.last_connection += 2
@@ -136,8 +139,12 @@ class Connection:
         del self.cluster.connections[self.number]
         self.cluster.tell("close", self.node, self.number)
 
-    def request(self, line: str, token: str = "", body: JSON | bytes = b"") -> None:
+    def request(
+        self, line: str, token: str = "", body: JSON | bytes = b"", header: str = ""
+    ) -> None:
         head = f"{line} HTTP/1.1\r\nHost: 127.0.0.1:8081\r\n"
+        if header:
+            head += f"{header}\r\n"
         if token:
             head += f"Authorization: Bearer {token}\r\n"
         if isinstance(body, dict):
@@ -157,8 +164,8 @@ class Connection:
         if is_whole and len(body) >= int(length or 0):
             is_expected = head.startswith(b"HTTP/1.1 " + self.status)
             expect(is_expected, f"a call got {head[:12]!r} {body[:300]!r}")
-            is_text = b"text/plain" in head
-            self.answers.append({"text": body.decode()} if is_text else json.loads(body or b"{}"))
+            text = {"text": body.decode(errors="replace")}
+            self.answers.append(json.loads(body or b"{}") if b"json" in head or not body else text)
             self.unread = b""
 
 

@@ -13,6 +13,7 @@ import sys
 import ageing
 import large
 import phone_day
+import ratios
 import stored
 from cluster import Failure, expect
 from counting import Counts, Meter, prepare
@@ -52,6 +53,8 @@ def parse_arguments() -> argparse.Namespace:
         "write": "put the counts into the committed table",
         "growth": "compare with ten times each size, one at a time; fail if a count grows",
         "per-node": "print the counts and the memory of an average node, and of the leader of g0",
+        "rows": "count each operation at a usual size and at ten times that; fail if it grows",
+        "operations": "list the operations that have a row, or a reason why they need none",
         "overhead": "compare 200 nodes with 20 at the plan's load; fail above the targets",
     }.items():
         modes.add_argument(f"--{name}", action="store_true", help=meaning)
@@ -63,12 +66,17 @@ def parse_arguments() -> argparse.Namespace:
         "stored": "count the memory and disk of quiet chats; --check compares with the plan",
         "profile": "write each load's profile to .build/costs",
         "plant": "waste 3 %% more instructions, which --check must find",
+        "sample": "let --rows count only the rows of operations that once grew too fast",
         "together": "let --growth grow all sizes but the nodes in one cluster, which is quicker",
         "no-valgrind": "count all but the instructions, which is much quicker",
         "built": "use the program in $ROOKERY_PROGRAMS or .build/release as it is",
     }.items():
         parser.add_argument(f"--{name}", action="store_true", help=meaning)
     parser.add_argument("--only", action="append", choices=DIMENSIONS, help="what --growth grows")
+    parser.add_argument(
+        "--dimension", action="append", choices=ratios.DIMENSIONS, help="what --rows grows"
+    )
+    parser.add_argument("--match", default="", metavar="TEXT", help="only rows with this text")
     parser.add_argument(
         "--jobs", type=int, choices=range(1, 8), default=2, help="clusters of --growth at a time"
     )
@@ -100,6 +108,11 @@ def parse_arguments() -> argparse.Namespace:
         if given or options.loads or any(modes_given):
             parser.error("--stored has its own sizes and loads, and no mode but --check")
         options.no_valgrind = True
+    if (options.sample or options.dimension or options.match) and not options.rows:
+        parser.error("--sample, --dimension and --match need --rows")
+    own_loads = options.ageing, options.stored, options.phone, options.large
+    if options.rows and (given or options.loads or any(own_loads)):
+        parser.error("--rows has its own sizes and loads")
     if options.no_badges and (options.check or not options.phone):
         parser.error("--no-badges needs --phone, and takes no --check")
     needs_valgrind = options.write or options.profile or options.plant or options.overhead
@@ -111,7 +124,7 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("--only and --together need --growth")
     if options.profile and options.growth:
         parser.error("--profile takes one size, such as --groups 80, and not --growth")
-    if not options.no_valgrind and not shutil.which("valgrind"):
+    if not (options.no_valgrind or options.operations or shutil.which("valgrind")):
         parser.error("install valgrind, or add --no-valgrind")
     # Up to five nodes are all voters of g0.
     per_node = [name for name in NODE_LOADS if name != "scrape" or sizes.nodes > 5]
@@ -329,6 +342,9 @@ def print_per_node(options: argparse.Namespace) -> None:
 
 def main() -> None:
     options = parse_arguments()
+    if options.operations:
+        print(*ratios.operations(), sep="\n")
+        return
     try:
         if not options.built and "ROOKERY_PROGRAMS" not in os.environ:
             subprocess.run([ROOT / "scripts/build", "costs"], check=True)
@@ -339,6 +355,10 @@ def main() -> None:
             (ROOT / ".build/costs").mkdir(parents=True, exist_ok=True)
         if options.growth:
             print_growth(options)
+        elif options.rows:
+            chosen = ratios.choose(options.dimension, options.match, options.sample)
+            reports = ROOT / ".build/costs" if options.profile else None
+            ratios.check(PROGRAM, chosen, not options.no_valgrind, reports)
         elif options.phone:
             print_phone_day(options)
         elif options.stored:

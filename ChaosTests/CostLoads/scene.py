@@ -44,7 +44,8 @@ class Pair(NamedTuple):
     receiver: User
 
 
-Call = tuple[str, str, JSON | bytes]
+# The request line, the token, the body, and perhaps one more header.
+Call = tuple[str, str, JSON | bytes] | tuple[str, str, JSON | bytes, str]
 
 
 @functools.cache

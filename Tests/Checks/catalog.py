@@ -66,6 +66,7 @@ def ci_parts(rotation: int) -> list[Part]:
         required("npm", "the JavaScript package", "scripts/test npm --built", NODES, SHARED),
         required("dart", "the Dart library", dart, NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
+        Part("sizes", "operations that once grew faster than their job", [sizes_unit()]),
         Part("bindings", "the declarations of C libraries", [bindings_unit()]),
         Part("scenarios", "all three client libraries, on nodes that fail", [scenarios_unit()]),
         Part("nodes", "the other files of Tests/Nodes", node_units(rotation)),
@@ -94,6 +95,11 @@ def readme_units() -> Iterator[Unit]:
 def bindings_unit() -> Unit:
     # It is skipped if its headers cannot be downloaded, and CI fails if a required unit is skipped.
     return Unit("bindings", "install_headers; scripts/test nodes bindings", (), SHARED, FURTHER)
+
+
+def sizes_unit() -> Unit:
+    command = "need valgrind; scripts/costs --built --rows --sample"
+    return Unit("sizes", command, (RELEASE,), BACKGROUND, FURTHER)
 
 
 def scenarios_unit() -> Unit:
@@ -183,6 +189,8 @@ def simulator_parts() -> Iterator[Part]:
     large["square-costs"] = "need valgrind; scripts/costs --built --large --check"
     yield long("large-plans", "20 to 320 simulated nodes, and their overhead", large, (RELEASE,))
     yield long("costs", "no operation costs more than the table says", "test_costs", (RELEASE,))
+    rows = "need valgrind; scripts/costs --built --rows"
+    yield long("all-sizes", "no operation grows faster than its job", rows, (RELEASE,))
     yield Part(
         "planted-faults", "each broken rule is found", planted_units(), is_listed_by_release=True
     )

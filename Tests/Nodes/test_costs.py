@@ -1,9 +1,33 @@
-"""The counts of scripts/costs that need no Valgrind."""
+"""The counts of scripts/costs that need no Valgrind, and its list of operations."""
 
+import json
+import re
 import subprocess
 import unittest
 
-from harness.nodes import ROOT
+from harness.nodes import ROOT, Cluster
+
+
+def declared(file, pattern):
+    return re.findall(pattern, (ROOT / "Sources" / file).read_text(), re.MULTILINE)
+
+
+def operations_of_the_product():
+    with Cluster() as cluster:
+        cluster.start()
+        document = json.loads(cluster.ask("/openapi.json", port="client")[1])
+    for path, methods in document["paths"].items():
+        yield from (f"{method.upper()} {re.sub('{.*?}', '*', path)}" for method in methods)
+    frames = document["components"]["schemas"]["ClientFrame"]["discriminator"]["mapping"]
+    yield from (f"frame {op}" for op in frames)
+    wire = "ControlPlane/ZooKeeperWire"
+    case = r"^    case (\w+) = "
+    yield from (f"znode {name}" for name in declared(f"{wire}/Types/OperationCode.swift", case))
+    yield from (f"word {name}" for name in declared(f"{wire}/Streams/FourLetterWord.swift", case))
+    file = "API/AdminWire/Routes/AdminRoutes.swift"
+    routes = declared(file, r'\(\s*\.(\w+),\s*"(/.*?)"')
+    assert len(routes) == len(declared(file, r"static let ")), "a route has another form"
+    yield from (f"{method.upper()} {path}" for method, path in routes)
 
 
 class Costs(unittest.TestCase):
@@ -14,6 +38,11 @@ class Costs(unittest.TestCase):
 
     def test_no_operation_takes_more_syncs_frames_or_bytes(self) -> None:
         self.check("--check")
+
+    def test_each_operation_has_a_row_or_one_reason(self) -> None:
+        listed = subprocess.check_output([ROOT / "scripts/costs", "--operations"], text=True)
+        advice = "see rows.py and reasons.py in ChaosTests/CostLoads"
+        self.assertCountEqual(operations_of_the_product(), listed.splitlines(), advice)
 
     def test_phones_connect_sync_write_and_are_notified(self) -> None:
         self.check("--phone --nodes 6")
