@@ -184,17 +184,28 @@ def sessions(scene: OneNode, count: int) -> None:
 
 
 class Dimension(NamedTuple):
+    scene: str
     grow: Callable[[OneNode, int], object]
     # Ten times this size must be within the limits.
     usual_size: int
 
 
+# Each scene takes Callgrind many seconds, so the dimensions of a scene grow together.
+SCENES: dict[str, dict[Callable[[OneNode, int], object], int]] = {
+    "others": {accounts: 200, sockets: 50},
+    "account": {chats: 100, archived: 150, contacts: 50, devices: 3},
+    # A page shows ten users of each emoji, so it grows up to 240 reactions.
+    "group": {members: 20, bans: 60, followers: 60, reactions: 240},
+    "history": {files: 120, messages: 1_000, replies: 150},
+    "traffic": {busy_chats: 1, letters: 10_000, listeners: 20},
+    "tree": {znodes: 1_000, sessions: 50},
+    "node": {groups: 3},
+}
+# With a push service, each entry makes the leader ask which members to notify. That work grows
+# with a group, and would hide all else that does.
+SCENES_WITHOUT_PUSH = {"group"}
 DIMENSIONS = {
-    grow.__name__: Dimension(grow, size)
-    for grow, size in {
-        **{accounts: 200, sockets: 100, groups: 4, busy_chats: 2},
-        **{chats: 200, archived: 200, letters: 10_000, contacts: 90, devices: 3, files: 120},
-        **{members: 200, listeners: 50, bans: 200, messages: 2_000, replies: 300},
-        **{followers: 100, reactions: 200, znodes: 2_000, sessions: 90},
-    }.items()
+    grow.__name__: Dimension(scene, grow, size)
+    for scene, sizes in SCENES.items()
+    for grow, size in sizes.items()
 }

@@ -14,7 +14,6 @@ from znodes import Coordination, creation
 RIGHTS = ["read", "write", "members", "users", "import", "chats"]
 WORDS = "conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs"
 SETTINGS = {
-    "push": APNS,
     "chats": {"membersMaximum": 10_000},
     "coordination": {"wordsAllowed": WORDS.split(), "connectionsPerHostMaximum": 0},
 }
@@ -34,10 +33,11 @@ class ClosableSocket(Socket):
 class OneNode(Scene):
     """A node with a server key. With one message group, all that grows is in the same state."""
 
-    def __init__(self, program: Program, groups: int) -> None:
+    def __init__(self, program: Program, groups: int, has_push: bool) -> None:
         self.cluster, self.sizes = Cluster(program), Sizes(nodes=1, groups=groups)
         self.nodes, self.drafts_count, self.names_count = [1], 0, 0
-        self.start_traced(encode(configuration(self.sizes, SETTINGS)), [])
+        settings = SETTINGS | ({"push": APNS} if has_push else {})
+        self.start_traced(encode(configuration(self.sizes, settings)), [])
         self.cluster.run(3 * SECOND)
         self.pool = [Connection(self.cluster, 1) for _ in range(50)]
         self.key = self.create_key(self.new_name())

@@ -116,8 +116,8 @@ def parse_arguments() -> argparse.Namespace:
     if options.no_badges and (options.check or not options.phone):
         parser.error("--no-badges needs --phone, and takes no --check")
     needs_valgrind = options.write or options.profile or options.plant or options.overhead
-    if options.no_valgrind and needs_valgrind:
-        parser.error("--write, --profile, --plant and --overhead need Valgrind")
+    if options.no_valgrind and (needs_valgrind or options.rows):
+        parser.error("--write, --profile, --plant, --overhead and --rows need Valgrind")
     if options.plant and not options.check:
         parser.error("--plant needs --check")
     if (options.only or options.together) and not options.growth:
@@ -358,7 +358,7 @@ def main() -> None:
         elif options.rows:
             chosen = ratios.choose(options.dimension, options.match, options.sample)
             reports = ROOT / ".build/costs" if options.profile else None
-            ratios.check(PROGRAM, chosen, not options.no_valgrind, reports)
+            ratios.check(PROGRAM, chosen, reports)
         elif options.phone:
             print_phone_day(options)
         elif options.stored:

@@ -1,6 +1,7 @@
 """Counts each row at a usual size and at ten times that, and checks the ratio."""
 
 import contextlib
+import functools
 import pathlib
 import re
 from collections.abc import Callable
@@ -8,19 +9,19 @@ from typing import NamedTuple
 
 from cluster import MILLISECOND, SECOND, Failure, Program, expect
 from counting import last_dump, launcher
-from dimensions import DIMENSIONS
+from dimensions import DIMENSIONS, SCENES, SCENES_WITHOUT_PUSH
 from fixtures import Fixtures, OneNode
 from profiles import Profile, write_reports
 from reasons import REASONS
-from row import Row
+from row import FLAT_MAXIMUM, Row
 from rows import ROWS
 
-# A tree that is ten times as large is a few levels deeper, and sorting takes n log n steps.
-FLAT_MAXIMUM, LINEAR_MAXIMUM = 1.5, 14
 # Smaller counts are rounded up to this. They differ by a timer that an idle node does not have.
 INSTRUCTIONS_MINIMUM = 100_000
 # A count begins after the periodic work of a full second, and ends before that of the next.
-START, DURATION = 150 * MILLISECOND, 700 * MILLISECOND
+START, DURATION = 350 * MILLISECOND, 500 * MILLISECOND
+# The work that follows a call, such as the sending of receipts, is over after this time.
+AFTERMATH = 250 * MILLISECOND
 
 
 class Cost(NamedTuple):
@@ -29,25 +30,38 @@ class Cost(NamedTuple):
     loop: int
 
 
+class Trial(NamedTuple):
+    """The rows of one scene, and the dimensions in which it grows."""
+
+    scene: str
+    dimensions: list[str]
+    rows: list[Row]
+
+
 def operations() -> list[str]:
     return sorted([*{row.operation for row in ROWS if row.dimensions}, *REASONS])
 
 
-def choose(dimensions: list[str] | None, text: str, is_sample: bool) -> dict[str, list[Row]]:
-    """The rows of each dimension."""
-    chosen: dict[str, list[Row]] = {name: [] for name in DIMENSIONS}
-    for row in ROWS:
-        for name in row.sample.split() if is_sample else row.dimensions:
-            if text in row.name and name in (dimensions or DIMENSIONS):
-                chosen[name].append(row)
-    expect(any(chosen.values()), "no row fits")
-    return {name: rows for name, rows in chosen.items() if rows}
+def choose(dimensions: list[str] | None, text: str, is_sample: bool) -> list[Trial]:
+    trials = []
+    for scene in SCENES:
+        names = [name for name in dimensions or DIMENSIONS if DIMENSIONS[name].scene == scene]
+        rows, grown = [], set()
+        for row in ROWS:
+            touched = set(names) & set(row.sample.split() if is_sample else row.dimensions)
+            if touched and text in row.name:
+                rows.append(row)
+                grown |= touched
+        if rows:
+            trials.append(Trial(scene, [name for name in names if name in grown], rows))
+    expect(trials, "no row fits")
+    return trials
 
 
 class RowMeter:
     """Counts calls on forks of a scene that has grown in one dimension."""
 
-    def __init__(self, scene: OneNode, dumps: pathlib.Path | None) -> None:
+    def __init__(self, scene: OneNode, dumps: pathlib.Path) -> None:
         self.scene, self.dumps = scene, dumps
         self.idle_costs: dict[int, Cost] = {}
 
@@ -67,14 +81,14 @@ class RowMeter:
                     row.prepare(Fixtures(self.scene))()
                 for number in cluster.connections.keys() - known:
                     cluster.connections[number].close()
-        cluster.run(6 * SECOND)
+        cluster.run(3 * SECOND + (50 * MILLISECOND - cluster.now) % SECOND)
         cluster.ask("end")
 
     def measure(self, row: Row, report: pathlib.Path | None) -> Cost:
         cost, duration = self.count(lambda scene: row.prepare(scene.fixtures), report)
         if duration not in self.idle_costs:
             self.idle_costs[duration], _ = self.count(
-                lambda scene: lambda: scene.cluster.run(duration - DURATION // 2), None
+                lambda scene: lambda: scene.cluster.run(duration - AFTERMATH), None
             )
         idle = self.idle_costs[duration]
         return Cost(cost.instructions - idle.instructions, cost.loop - idle.loop)
@@ -85,16 +99,14 @@ class RowMeter:
         """The cost of the call and of the work that follows it, and their microseconds."""
         with self.scene.fork() as scene:
             cluster, call = scene.cluster, prepare(scene)
-            cluster.run(SECOND // 2 + (START - SECOND // 2 - cluster.now) % SECOND)
+            cluster.run(AFTERMATH + (START - AFTERMATH - cluster.now) % SECOND)
             # This drops what Callgrind has counted so far.
             cluster.ask("end")
             began = cluster.now
             call()
-            cluster.run(DURATION // 2 + (began + DURATION // 2 - cluster.now) % SECOND)
+            cluster.run(AFTERMATH + (began + DURATION - AFTERMATH - cluster.now) % SECOND)
             cluster.ask("end")
             duration = cluster.now - began
-        if not self.dumps:
-            return Cost(0, 0), duration
         dump = last_dump(self.dumps, scene.process_id)
         profile = Profile(dump)
         if report:
@@ -106,61 +118,68 @@ class RowMeter:
 
 
 def measure(
-    launch: tuple[list[str], pathlib.Path | None],
-    dimension: str,
-    size: int,
-    rows: list[Row],
+    scene: OneNode,
+    trial: Trial,
+    factor: int,
+    dumps: pathlib.Path,
     reports: pathlib.Path | None,
 ) -> list[Cost | Failure]:
-    command, dumps = launch
+    scene.fixtures.fill(["{seq}", "{direct}"])
+    for name in trial.dimensions:
+        DIMENSIONS[name].grow(scene, factor * DIMENSIONS[name].usual_size)
+    meter = RowMeter(scene, dumps)
+    meter.rehearse(trial.rows)
     costs: list[Cost | Failure] = []
-    with contextlib.closing(Program(command)) as program:
-        scene = OneNode(program, groups=size if dimension == "groups" else 1)
-        scene.fixtures.fill(["{seq}", "{direct}"])
-        DIMENSIONS[dimension].grow(scene, size)
-        meter = RowMeter(scene, dumps)
-        meter.rehearse(rows)
-        for row in rows:
-            stem = re.sub(r"\W+", "_", f"{dimension} {size} {row.name}")
-            try:
-                costs.append(meter.measure(row, reports and reports / stem))
-            except Failure as failure:
-                # The fork is still running.
-                scene.cluster.ask("exit")
-                costs.append(failure)
+    for row in trial.rows:
+        stem = re.sub(r"\W+", "_", f"{trial.scene} x{factor} {row.name}")
+        try:
+            costs.append(meter.measure(row, reports and reports / stem))
+        except Failure as failure:
+            # The row's fork is still running.
+            scene.cluster.ask("exit")
+            costs.append(failure)
     return costs
 
 
-def verdict(row: Row, dimension: str, usual: Cost | Failure, large: Cost | Failure) -> str:
+def verdict(row: Row, trial: Trial, usual: Cost | Failure, large: Cost | Failure) -> str:
     """A line of the table. It begins with `!` if the row has failed."""
     if isinstance(usual, Failure) or isinstance(large, Failure):
-        return f"! {dimension:10} {row.name}: {large if isinstance(large, Failure) else usual}"
+        return f"! {trial.scene:8} {row.name}: {large if isinstance(large, Failure) else usual}"
     ratio, loop_ratio = (
         max(more, INSTRUCTIONS_MINIMUM) / max(less, INSTRUCTIONS_MINIMUM)
         for less, more in zip(usual, large, strict=True)
     )
-    maximum = FLAT_MAXIMUM if dimension in row.flat.split() else LINEAR_MAXIMUM
-    loop_maximum = LINEAR_MAXIMUM if dimension in row.linear.split() else FLAT_MAXIMUM
+    maximum, loop_maximum = row.maxima(trial.dimensions)
     mark = "!" if ratio > maximum or loop_ratio > loop_maximum else " "
     counts = f"{usual.instructions:13,} {large.instructions:13,} {ratio:6.2f} {loop_ratio:6.2f}"
-    job = f" ({row.job})" if maximum == LINEAR_MAXIMUM else ""
-    return f"{mark} {dimension:10} {counts}  {row.name}{job}"
+    job = f" ({row.job})" if maximum > FLAT_MAXIMUM else ""
+    return f"{mark} {trial.scene:8} {counts}  {row.name}{job}"
 
 
-def check(
-    path: pathlib.Path,
-    chosen: dict[str, list[Row]],
-    counts_instructions: bool,
-    reports: pathlib.Path | None,
-) -> None:
-    print(f"  {'dimension':10} {'usual':>13} {'ten times':>13} {'ratio':>6} {'loop':>6}  row")
+def check(path: pathlib.Path, trials: list[Trial], reports: pathlib.Path | None) -> None:
+    print(f"  {'scene':8} {'usual':>13} {'ten times':>13} {'ratio':>6} {'loop':>6}  row")
     lines = []
-    with launcher(path, counts_instructions) as launch:
-        for dimension, rows in chosen.items():
-            size = DIMENSIONS[dimension].usual_size
-            usual, large = (measure(launch, dimension, n, rows, reports) for n in (size, 10 * size))
-            for row, *costs in zip(rows, usual, large, strict=True):
-                lines.append(verdict(row, dimension, *costs))
+    with (
+        launcher(path, counts_instructions=True) as (command, dumps),
+        contextlib.ExitStack() as stack,
+    ):
+        assert dumps
+
+        @functools.cache
+        def empty_node(groups: int, has_push: bool) -> OneNode:
+            program = stack.enter_context(contextlib.closing(Program(command)))
+            return OneNode(program, groups, has_push)
+
+        def costs(trial: Trial, factor: int) -> list[Cost | Failure]:
+            groups = factor * DIMENSIONS["groups"].usual_size if "groups" in trial.dimensions else 1
+            with empty_node(groups, trial.scene not in SCENES_WITHOUT_PUSH).fork() as scene:
+                return measure(scene, trial, factor, dumps, reports)
+
+        for trial in trials:
+            for row, usual, large in zip(
+                trial.rows, costs(trial, 1), costs(trial, 10), strict=True
+            ):
+                lines.append(verdict(row, trial, usual, large))
                 print(lines[-1], flush=True)
     failed = [line for line in lines if line.startswith("!")]
     expect(not failed, "\n".join(["these rows have failed, or grow too fast", *failed]))

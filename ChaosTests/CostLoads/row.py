@@ -10,6 +10,8 @@ from fixtures import ClosableSocket, Fixtures
 from znodes import Word
 
 ADMIN_PATHS = "/admin/", "/healthz", "/readyz", "/metrics"
+# A tree that is ten times as large is a few levels deeper, and sorting takes n log n steps.
+FLAT_MAXIMUM, SCANNED_MAXIMUM, LINEAR_MAXIMUM = 1.5, 3.0, 14.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,10 +22,13 @@ class Row:
     # The dimensions in which the cost must stay the same, with spaces between them.
     flat: str = ""
     body: Any = b""
-    # The dimensions in which the cost may grow in proportion, and the job that grows with them.
+    # The dimensions in which the cost may grow in proportion.
     linear: str = ""
     # The same for workers alone: the event loop's cost must stay the same.
     linear_in_workers: str = ""
+    # The same with so few instructions for each element that the cost at most triples.
+    scanned: str = ""
+    # What the call has to do that grows with the dimensions of these three fields.
     job: str = ""
     # Tells apart the rows of one call.
     variant: str = ""
@@ -44,9 +49,9 @@ class Row:
     sample: str = ""
 
     def __post_init__(self) -> None:
-        is_linear = bool(self.linear or self.linear_in_workers)
-        expect(is_linear == bool(self.job), f"{self.name}: a cost grows only with a stated job")
-        expect(self.dimensions or not self.sample, f"{self.name}: the sample is not counted")
+        may_grow = bool(self.linear or self.linear_in_workers or self.scanned)
+        expect(may_grow == bool(self.job), f"{self.name}: a cost grows only with a stated job")
+        expect(self.sample in ("", *self.dimensions), f"{self.name}: the sample is no dimension")
 
     @property
     def name(self) -> str:
@@ -59,7 +64,18 @@ class Row:
 
     @property
     def dimensions(self) -> list[str]:
-        return f"{self.flat} {self.linear} {self.linear_in_workers}".split()
+        return f"{self.flat} {self.linear} {self.linear_in_workers} {self.scanned}".split()
+
+    def maxima(self, grown: list[str]) -> tuple[float, float]:
+        """The highest ratios of all instructions, and of those of the event loop."""
+
+        def has_grown(dimensions: str) -> bool:
+            return not set(dimensions.split()).isdisjoint(grown)
+
+        if has_grown(self.linear):
+            return LINEAR_MAXIMUM, LINEAR_MAXIMUM
+        loop = SCANNED_MAXIMUM if has_grown(self.scanned) else FLAT_MAXIMUM
+        return LINEAR_MAXIMUM if has_grown(self.linear_in_workers) else loop, loop
 
     def prepare(self, fixtures: Fixtures) -> Callable[[], None]:
         """Does all that is not counted, and returns the call."""

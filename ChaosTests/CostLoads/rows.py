@@ -1,5 +1,6 @@
 """The rows of all operations. `Row` explains the fields, and `dimensions.py` the dimensions."""
 
+from cluster import JSON
 from row import Row
 from scene import PASSWORD
 from znodes import ANY_VERSION, CONTAINER, END_OF_MULTI, OPEN_TO_ALL, TIME_TO_LIVE
@@ -13,7 +14,10 @@ LATER = 2**42
 CHAT, ME, ADMIN = "/v1/chats/{chat}", "/v1/users/me", "/admin/v1"
 # What an account has, and what a chat has.
 ACCOUNT = "accounts chats contacts devices"
-GROUP = "members bans messages replies"
+HISTORY = "bans messages replies"
+GROUP = f"members {HISTORY}"
+# What each call has that adds an entry to a chat.
+ENTRY: JSON = {"scanned": "members followers reactions", "linear": "listeners", "job": "finds the connected members"}
 
 
 def frame(**fields: object) -> dict[str, object]:
@@ -28,7 +32,7 @@ ACCOUNTS = [
     Row(f"GET {ME}", ACCOUNT),
     Row(f"PATCH {ME}", ACCOUNT, {"display_name": "Anna Berg"}),
     Row(f"PATCH {ME}", ACCOUNT, {"presence": "nobody"}, variant="privacy"),
-    Row(f"DELETE {ME}", "accounts members messages files", PROOF, linear="chats contacts devices", job="ends each of them"),
+    Row(f"DELETE {ME}", "accounts messages files", PROOF, linear="chats contacts devices members", job="ends each, and finds an heir"),
     Row(f"PUT {ME}/password", ACCOUNT, {"old": PASSWORD, "new": "battery staple"}),
     Row(f"DELETE {ME}/password", ACCOUNT, PROOF, after=(Row(f"GET {ME}/identities?{{identity}}"),)),
     Row(f"POST {ME}/totp", ACCOUNT, PROOF),
@@ -84,20 +88,20 @@ CHATS = [
     Row("GET /v1/chats?limit=50", linear="chats archived contacts", job="orders all chats", variant="first"),
     Row(f"GET {CHAT}", f"{ACCOUNT} {GROUP} followers"),
     Row(f"DELETE {CHAT}", "accounts chats", linear=f"{GROUP} files listeners", job="frees them"),
-    Row(f"PATCH {CHAT}", f"chats {GROUP}", {"title": "Hike", "slow_s": 1}, linear="listeners", job="tells them"),
-    Row(f"PATCH {CHAT}", GROUP, {"expire_s": 86_400}, variant="expiry"),
+    Row(f"PATCH {CHAT}", f"chats {HISTORY}", {"title": "Hike", "slow_s": 1}, **ENTRY),
+    Row(f"PATCH {CHAT}", HISTORY, {"expire_s": 86_400}, variant="expiry", **ENTRY),
     Row(f"PUT {CHAT}/settings", "chats archived members messages", {"archived": True}),
     Row(f"GET {CHAT}/members", "accounts bans messages", linear="members", job="lists them"),
-    Row(f"PUT {CHAT}/members/{{stranger.id}}", f"{ACCOUNT} {GROUP}", {}, linear="listeners", job="tells them"),
-    Row(f"PUT {CHAT}/members/{{peer.id}}", GROUP, {"silenced_until": LATER}),
-    Row(f"DELETE {CHAT}/members/{{peer.id}}?ban=true", f"{GROUP} followers", linear="listeners", job="tells them"),
-    Row(f"DELETE {CHAT}/members/{{me.id}}", f"chats {GROUP}"),
+    Row(f"PUT {CHAT}/members/{{stranger.id}}", f"{ACCOUNT} {HISTORY}", {}, **ENTRY),
+    Row(f"PUT {CHAT}/members/{{peer.id}}", HISTORY, {"silenced_until": LATER}, **ENTRY),
+    Row(f"DELETE {CHAT}/members/{{peer.id}}?ban=true", HISTORY, **ENTRY),
+    Row(f"DELETE {CHAT}/members/{{me.id}}", f"chats {HISTORY}", linear="members", job="finds an heir"),
     Row(f"GET {CHAT}/bans", "members", linear="bans", job="lists them"),
     Row(f"DELETE {CHAT}/bans/{{banned.id}}", "members bans"),
     Row(f"POST {CHAT}/invites", "accounts members bans", {}),
     Row(f"GET {CHAT}/invites", "members", linear="bans", job="lists the invites"),
     Row("GET /v1/invites/{invite}", "accounts members bans", by="stranger"),
-    Row("POST /v1/invites/{invite}", GROUP, by="stranger"),
+    Row("POST /v1/invites/{invite}", HISTORY, by="stranger", **ENTRY),
     Row("DELETE /v1/invites/{invite}", "members bans"),
     Row("GET /v1/chats/{sealed}/welcomes", "accounts chats devices", finds="welcomes"),
     Row("GET /v1/chats/{sealed}/group-infos", "accounts chats", finds="group_infos"),
@@ -105,10 +109,11 @@ CHATS = [
 CLEAR = Row(f"PUT {CHAT}/settings", body={"hidden_through": "{head}"})
 PUSH = Row("GET /v1/devices?{pushed_device}")
 MESSAGES = [
-    Row(f"POST {CHAT}/messages", f"{ACCOUNT} {GROUP} sockets groups", TEXT, linear="listeners", job="delivers to them"),
+    Row(f"POST {CHAT}/messages", f"{ACCOUNT} {HISTORY} sockets groups", TEXT, **ENTRY),
     Row(f"POST {CHAT}/messages", "", {"text": "{text}"}, linear="letters", job="stores them", variant="long"),
-    Row(f"POST {CHAT}/messages", "messages", TEXT, header="Idempotency-Key: {name}", variant="Idempotency-Key", sample="messages"),
-    Row(f"POST {CHAT}/messages", "members", TEXT | {"mention_all": True}, variant="mention of all"),
+    Row(f"POST {CHAT}/messages", "messages", TEXT, header="Idempotency-Key: {name}", is_cached=True, variant="Idempotency-Key", sample="messages"),
+    Row(f"POST {CHAT}/messages", "", TEXT, header="Idempotency-Key: {name}", linear_in_workers="messages", job="indexes two days", variant="first Idempotency-Key"),
+    Row(f"POST {CHAT}/messages", "", TEXT | {"mention_all": True}, variant="mention of all", linear="members", job="records it for each"),
     Row(f"POST {CHAT}/messages", "files", TEXT | {"attachments": ["{file}"]}, variant="attachment"),
     Row("POST /v1/chats/{direct}/messages", "accounts chats archived contacts", TEXT, by="peer", after=(PUSH,), awaits="notification", is_cached=True, variant="notification", sample="chats"),
     Row(f"GET {CHAT}/messages?at={{seq}}&limit=1&people=true", f"{ACCOUNT} {GROUP} reactions", sample="reactions"),
@@ -116,14 +121,14 @@ MESSAGES = [
     Row(f"GET {CHAT}/messages?thread={{seq}}", "messages replies followers"),
     Row(f"GET {CHAT}/messages?threads=false", "messages replies"),
     Row(f"DELETE {CHAT}/messages?from={{stranger.id}}", "messages"),
-    Row(f"POST {CHAT}/import", "members messages", {"entries": [{"source": "{name}", "time": "{now}", "from": "{me.id}", "kind": "message"} | TEXT]}, by="app"),
+    Row(f"POST {CHAT}/import", "messages", {"entries": [{"source": "{name}", "time": "{now}", "from": "{me.id}", "kind": "message"} | TEXT]}, by="app", **ENTRY),
     Row(f"PUT {CHAT}/marks", f"chats {GROUP}", {"read": "{head}"}, by="peer"),
     Row(f"POST {CHAT}/signals", "members sockets", {"name": "call/offer", "to": ["{peer.id}"]}),
     Row(f"GET {CHAT}/receipts", "messages", linear="members", job="lists them"),
     Row(f"GET {CHAT}/receipts?thread={{seq}}", "replies", linear="followers", job="lists them"),
     Row("GET /v1/threads", "accounts messages replies followers", linear="chats", job="looks into each chat", sample="chats"),
-    Row(f"PUT {CHAT}/threads/{{seq}}", "messages replies followers", {"following": True}, by="peer"),
-    Row("GET /v1/search?q=map", "accounts members busy_chats", linear="chats messages", job="looks into each chat and file", is_cached=True),
+    Row(f"PUT {CHAT}/threads/{{seq}}", "messages replies", {"following": True}, by="peer", **ENTRY),
+    Row("GET /v1/search?q=map", "accounts members", linear="chats messages", linear_in_workers="letters", job="looks into each chat, file and unflushed text", is_cached=True),
     Row("GET /v1/search?q=water", "messages", after=(CLEAR,), finds="entries", is_cached=True, variant="cleared", sample="messages"),
     Row("POST /v1/attachments", "accounts files", {"name": "map.png", "size": 4}),
     Row("PUT /v1/attachments/{upload}?offset=0", "files", b"data"),
@@ -134,10 +139,10 @@ MESSAGES = [
 FRAMES = [
     Row("frame hello", f"{ACCOUNT} members sockets groups"),
     Row("frame ping", "sockets", {"front": True}, awaits="pong"),
-    Row("frame send", f"chats {GROUP} sockets", frame(**TEXT), linear="listeners", job="delivers to them"),
-    Row("frame send", "members messages replies followers", frame(thread="{seq}", **TEXT), variant="reply", sample="followers"),
+    Row("frame send", f"chats {HISTORY} sockets", frame(**TEXT), **ENTRY),
+    Row("frame send", "messages replies", frame(thread="{seq}", **TEXT), variant="reply", sample="followers", **ENTRY),
     *(
-        Row(f"frame {op}", f"{GROUP} reactions followers", frame(seq="{seq}", **fields))
+        Row(f"frame {op}", HISTORY, frame(seq="{seq}", **fields), **ENTRY)
         for op, fields in {"edit": TEXT, "delete": {}, "react": {"emoji": "👍", "on": True}, "pin": {"on": True}}.items()
     ),
     Row("frame get", "members messages replies", {"id": 1, "chat": "{chat}"}),
@@ -189,6 +194,8 @@ ZNODES = [
 NODE = "accounts sockets files znodes"
 USER = f"{ADMIN}/users/{{me.id}}"
 BACKUP = {"backup": "0" * 15 + "1"}
+BEGIN = Row(f"POST {ADMIN}/backup", body=BACKUP | {"step": "begin"})
+CAPTURE = Row(f"POST {ADMIN}/backup", body=BACKUP | {"step": "capture-messages"})
 ADMINISTRATION = [
     Row("GET /healthz", f"{NODE} groups"),
     *(
@@ -204,13 +211,14 @@ ADMINISTRATION = [
     Row(f"GET {ADMIN}/sessions", "znodes", linear="sessions", job="lists them"),
     Row(f"POST {ADMIN}/nodes/1/change", "accounts sockets", {"action": "undrain"}, linear="groups", job="plans their places"),
     Row(f"POST {ADMIN}/groups/100/split", "", linear="accounts messages", job="divides the state", is_global=True),
-    Row(f"GET {ADMIN}/chats?chat={{chat}}", f"accounts {GROUP}"),
-    Row(f"GET {ADMIN}/chats/{{chat}}", f"accounts {GROUP}"),
+    Row(f"GET {ADMIN}/chats?chat={{chat}}", f"accounts {HISTORY}", scanned="members", job="sums them up"),
+    Row(f"GET {ADMIN}/chats/{{chat}}", f"accounts {HISTORY}", linear="members", job="lists them"),
     Row(f"POST {ADMIN}/chats/{{chat}}/delete", "accounts", linear="members messages", job="frees them"),
     Row(f"POST {ADMIN}/storage/scrub", "accounts", linear="messages files groups", job="reads all files", is_global=True),
     Row(f"POST {ADMIN}/storage/purge", "", after=(Row("frame delete", body=frame(seq="{seq}")),), linear_in_workers="accounts messages", job="rewrites the group", is_global=True),
     Row(f"POST {ADMIN}/storage/accept-time", "accounts messages", linear="groups", job="tells each"),
-    Row(f"POST {ADMIN}/backup", "", BACKUP | {"step": "capture-messages"}, after=(Row(f"POST {ADMIN}/backup", body=BACKUP | {"step": "begin"}),), linear_in_workers="accounts messages files", job="encodes the state", is_global=True),
+    Row(CAPTURE.call, "accounts messages files", CAPTURE.body, after=(BEGIN,), variant="capture", is_global=True),
+    Row(CAPTURE.call, "", BACKUP | {"step": "state", "group": 100, "offset": 0}, after=(BEGIN, CAPTURE), status=b"202", linear_in_workers="accounts messages files", job="encodes the state", variant="state", is_global=True),
     Row(f"POST {ADMIN}/erasures/list", "accounts messages", {"group": 100, "subject": "messages", "from": 0}),
     Row(f"POST {ADMIN}/erasures/apply", "accounts messages", {"erasure": {"kind": "deleted-message", "chat": "{chat}", "seq": "{seq}", "not_after": LATER}}),
     Row(f"GET {ADMIN}/accounts", "accounts"),
@@ -222,7 +230,7 @@ ADMINISTRATION = [
     Row(f"GET {USER}/logins", "accounts", linear="devices", job="lists them"),
     Row(f"GET {USER}/identities", "accounts devices"),
     Row(f"POST {USER}/change", "accounts chats contacts sockets", {"action": "disable"}, linear="devices", job="removes them", variant="disable"),
-    Row(f"POST {USER}/change", "members", {"action": "erase"}, linear="accounts chats contacts messages files", job="purges them", variant="erase", is_global=True),
+    Row(f"POST {USER}/change", "", {"action": "erase"}, linear="accounts chats contacts messages files members", job="purges them", variant="erase", is_global=True),
     Row(f"POST {USER}/reset-link", "accounts devices", {"minutes": 15}),
     Row(f"POST {ADMIN}/tokens", "accounts devices", {"name": "{me.name}"}),
     Row(f"POST {ADMIN}/tokens/void", "accounts", linear="sockets", job="closes them", is_global=True, sample="sockets"),
