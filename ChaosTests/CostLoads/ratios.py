@@ -13,9 +13,12 @@ from dimensions import DIMENSIONS, SCENES, SCENES_WITHOUT_PUSH
 from fixtures import Fixtures, OneNode
 from profiles import Profile, write_reports
 from reasons import REASONS
-from row import FLAT_MAXIMUM, Row
+from row import Row
 from rows import ROWS
 
+# A tree that is ten times as large is a few levels deeper, and sorting takes n log n steps.
+FLAT_MAXIMUM, LINEAR_MAXIMUM = 1.5, 14
+SCANNED_ELEMENT_INSTRUCTIONS = 500
 # Smaller counts are rounded up to this. They differ by a timer that an idle node does not have.
 INSTRUCTIONS_MINIMUM = 100_000
 # A count begins after the periodic work of a full second, and ends before that of the next.
@@ -145,15 +148,19 @@ def verdict(row: Row, trial: Trial, usual: Cost | Failure, large: Cost | Failure
     """A line of the table. It begins with `!` if the row has failed."""
     if isinstance(usual, Failure) or isinstance(large, Failure):
         return f"! {trial.scene:8} {row.name}: {large if isinstance(large, Failure) else usual}"
-    ratio, loop_ratio = (
-        max(more, INSTRUCTIONS_MINIMUM) / max(less, INSTRUCTIONS_MINIMUM)
-        for less, more in zip(usual, large, strict=True)
+    linear, in_workers, scanned = (
+        set(names.split()) & set(trial.dimensions)
+        for names in (row.linear, row.linear_in_workers, row.scanned)
     )
-    maximum, loop_maximum = row.maxima(trial.dimensions)
-    mark = "!" if ratio > maximum or loop_ratio > loop_maximum else " "
-    counts = f"{usual.instructions:13,} {large.instructions:13,} {ratio:6.2f} {loop_ratio:6.2f}"
-    job = f" ({row.job})" if maximum > FLAT_MAXIMUM else ""
-    return f"{mark} {trial.scene:8} {counts}  {row.name}{job}"
+    allowance = SCANNED_ELEMENT_INSTRUCTIONS * sum(9 * DIMENSIONS[n].usual_size for n in scanned)
+    mark, cells = " ", f"{usual.instructions:13,} {large.instructions:13,}"
+    for less, more, is_linear in zip(usual, large, (linear or in_workers, linear), strict=True):
+        base = max(less, INSTRUCTIONS_MINIMUM)
+        cells += f" {max(more, INSTRUCTIONS_MINIMUM) / base:6.2f}"
+        if more > base * (LINEAR_MAXIMUM if is_linear else FLAT_MAXIMUM) + allowance:
+            mark = "!"
+    job = f" ({row.job})" if linear or in_workers or scanned else ""
+    return f"{mark} {trial.scene:8} {cells}  {row.name}{job}"
 
 
 def check(path: pathlib.Path, trials: list[Trial], reports: pathlib.Path | None) -> None:

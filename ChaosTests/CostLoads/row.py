@@ -10,8 +10,6 @@ from fixtures import ClosableSocket, Fixtures
 from znodes import Word
 
 ADMIN_PATHS = "/admin/", "/healthz", "/readyz", "/metrics"
-# A tree that is ten times as large is a few levels deeper, and sorting takes n log n steps.
-FLAT_MAXIMUM, SCANNED_MAXIMUM, LINEAR_MAXIMUM = 1.5, 3.0, 14.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,7 +24,7 @@ class Row:
     linear: str = ""
     # The same for workers alone: the event loop's cost must stay the same.
     linear_in_workers: str = ""
-    # The same with so few instructions for each element that the cost at most triples.
+    # The dimensions of which each element may add a few instructions.
     scanned: str = ""
     # What the call has to do that grows with the dimensions of these three fields.
     job: str = ""
@@ -65,17 +63,6 @@ class Row:
     @property
     def dimensions(self) -> list[str]:
         return f"{self.flat} {self.linear} {self.linear_in_workers} {self.scanned}".split()
-
-    def maxima(self, grown: list[str]) -> tuple[float, float]:
-        """The highest ratios of all instructions, and of those of the event loop."""
-
-        def has_grown(dimensions: str) -> bool:
-            return not set(dimensions.split()).isdisjoint(grown)
-
-        if has_grown(self.linear):
-            return LINEAR_MAXIMUM, LINEAR_MAXIMUM
-        loop = SCANNED_MAXIMUM if has_grown(self.scanned) else FLAT_MAXIMUM
-        return LINEAR_MAXIMUM if has_grown(self.linear_in_workers) else loop, loop
 
     def prepare(self, fixtures: Fixtures) -> Callable[[], None]:
         """Does all that is not counted, and returns the call."""

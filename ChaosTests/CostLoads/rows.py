@@ -16,7 +16,7 @@ CHAT, ME, ADMIN = "/v1/chats/{chat}", "/v1/users/me", "/admin/v1"
 ACCOUNT = "accounts chats contacts devices"
 HISTORY = "bans messages replies"
 GROUP = f"members {HISTORY}"
-# What each call has that adds an entry to a chat.
+# What each call has that tells a chat's members of something.
 ENTRY: JSON = {"scanned": "members followers reactions", "linear": "listeners", "job": "finds the connected members"}
 
 
@@ -121,8 +121,8 @@ MESSAGES = [
     Row(f"GET {CHAT}/messages?thread={{seq}}", "messages replies followers"),
     Row(f"GET {CHAT}/messages?threads=false", "messages replies"),
     Row(f"DELETE {CHAT}/messages?from={{stranger.id}}", "messages"),
-    Row(f"POST {CHAT}/import", "messages", {"entries": [{"source": "{name}", "time": "{now}", "from": "{me.id}", "kind": "message"} | TEXT]}, by="app", **ENTRY),
-    Row(f"PUT {CHAT}/marks", f"chats {GROUP}", {"read": "{head}"}, by="peer"),
+    Row(f"POST {CHAT}/import", "messages", {"entries": [{"source": "{name}", "time": "{now}", "from": "{me.id}", "kind": "message"} | TEXT]}, by="app", linear="members", job="marks it as read for each"),
+    Row(f"PUT {CHAT}/marks", f"chats {HISTORY}", {"read": "{head}"}, by="peer", **ENTRY),
     Row(f"POST {CHAT}/signals", "members sockets", {"name": "call/offer", "to": ["{peer.id}"]}),
     Row(f"GET {CHAT}/receipts", "messages", linear="members", job="lists them"),
     Row(f"GET {CHAT}/receipts?thread={{seq}}", "replies", linear="followers", job="lists them"),
@@ -143,11 +143,12 @@ FRAMES = [
     Row("frame send", "messages replies", frame(thread="{seq}", **TEXT), variant="reply", sample="followers", **ENTRY),
     *(
         Row(f"frame {op}", HISTORY, frame(seq="{seq}", **fields), **ENTRY)
-        for op, fields in {"edit": TEXT, "delete": {}, "react": {"emoji": "👍", "on": True}, "pin": {"on": True}}.items()
+        for op, fields in {"edit": TEXT, "react": {"emoji": "👍", "on": True}, "pin": {"on": True}}.items()
     ),
+    Row("frame delete", HISTORY, frame(seq="{seq}"), linear="members listeners", job="looks for mentions of each"),
     Row("frame get", "members messages replies", {"id": 1, "chat": "{chat}"}),
     Row("frame sync", f"{ACCOUNT} archived members", {"id": 1, "cursor": "{cursor}"}, sample="archived"),
-    Row("frame mark", f"chats {GROUP} followers", {"chat": "{chat}", "read": "{head}"}, linear="listeners", job="tells them"),
+    Row("frame mark", f"chats {HISTORY}", {"chat": "{chat}", "read": "{head}"}, **ENTRY),
     Row("frame call", "sockets", {"id": 1, "method": "GET", "path": ME}, awaits="ok"),
     Row("frame watch", f"{ACCOUNT} sockets", {"id": 1, "users": ["{peer.id}"]}),
     Row("frame typing", "chats contacts members sockets", {"chat": "{chat}", "on": True}, linear="listeners", job="tells them"),
@@ -211,18 +212,18 @@ ADMINISTRATION = [
     Row(f"GET {ADMIN}/sessions", "znodes", linear="sessions", job="lists them"),
     Row(f"POST {ADMIN}/nodes/1/change", "accounts sockets", {"action": "undrain"}, linear="groups", job="plans their places"),
     Row(f"POST {ADMIN}/groups/100/split", "", linear="accounts messages", job="divides the state", is_global=True),
-    Row(f"GET {ADMIN}/chats?chat={{chat}}", f"accounts {HISTORY}", scanned="members", job="sums them up"),
+    Row(f"GET {ADMIN}/chats?chat={{chat}}", f"accounts {HISTORY}", scanned="members followers reactions", job="sums them up"),
     Row(f"GET {ADMIN}/chats/{{chat}}", f"accounts {HISTORY}", linear="members", job="lists them"),
     Row(f"POST {ADMIN}/chats/{{chat}}/delete", "accounts", linear="members messages", job="frees them"),
-    Row(f"POST {ADMIN}/storage/scrub", "accounts", linear="messages files groups", job="reads all files", is_global=True),
-    Row(f"POST {ADMIN}/storage/purge", "", after=(Row("frame delete", body=frame(seq="{seq}")),), linear_in_workers="accounts messages", job="rewrites the group", is_global=True),
+    Row(f"POST {ADMIN}/storage/scrub", linear="groups", linear_in_workers="accounts messages files", job="reads all files", is_global=True),
+    Row(f"POST {ADMIN}/storage/purge", "", after=(Row("frame delete", body=frame(seq="{seq}")),), linear_in_workers="accounts messages", scanned="accounts", job="rewrites the group", is_global=True),
     Row(f"POST {ADMIN}/storage/accept-time", "accounts messages", linear="groups", job="tells each"),
     Row(CAPTURE.call, "accounts messages files", CAPTURE.body, after=(BEGIN,), variant="capture", is_global=True),
     Row(CAPTURE.call, "", BACKUP | {"step": "state", "group": 100, "offset": 0}, after=(BEGIN, CAPTURE), status=b"202", linear_in_workers="accounts messages files", job="encodes the state", variant="state", is_global=True),
     Row(f"POST {ADMIN}/erasures/list", "accounts messages", {"group": 100, "subject": "messages", "from": 0}),
     Row(f"POST {ADMIN}/erasures/apply", "accounts messages", {"erasure": {"kind": "deleted-message", "chat": "{chat}", "seq": "{seq}", "not_after": LATER}}),
     Row(f"GET {ADMIN}/accounts", "accounts"),
-    Row(f"GET {ADMIN}/accounts?search={{me.name}}", "accounts", is_cached=True),
+    Row(f"GET {ADMIN}/accounts?search={{me.name}}", linear="accounts", job="compares names, up to a limit for a page"),
     Row(f"GET {ADMIN}/users?name={{me.name}}", ACCOUNT),
     Row(f"POST {ADMIN}/users", "accounts", {"name": "{name}", "hash": HASH}),
     Row(f"GET {USER}", ACCOUNT),
