@@ -59,7 +59,10 @@ struct AuditLog: Sendable {
         var found: [AuditEntry] = []
         for kind in actor.map({ [$0] }) ?? AuditActor.allCases {
             let own = latest(ofKind: Int(kind.rawValue))
-            found += own[..<own.indices.lowerBound { own[$0].number < end }].suffix(limit)
+            let older = own[..<own.indices.lowerBound { own[$0].number < end }]
+            // Without this type, Swift chooses `Sequence.suffix`, which copies each entry.
+            let newest: ArraySlice<AuditEntry> = older.suffix(limit)
+            found += newest
         }
         return Array(found.sorted { $0.number > $1.number }.prefix(limit))
     }
