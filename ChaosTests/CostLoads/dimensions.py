@@ -64,6 +64,12 @@ def chats(scene: OneNode, count: int, text: str = TEXT["text"]) -> list[str]:
     return [each["chat"] for each in opened]
 
 
+def read_chats(scene: OneNode, count: int) -> None:
+    """such chats that I have read"""
+    lines = [f"PUT /v1/chats/{chat}/marks" for chat in chats(scene, count)]
+    scene.calls((line, scene.fixtures.me.token, {"read": 2}) for line in lines)
+
+
 def archived(scene: OneNode, count: int) -> None:
     """such chats that I have archived"""
     lines = [f"PUT /v1/chats/{chat}/settings" for chat in chats(scene, count)]
@@ -193,7 +199,9 @@ class Dimension(NamedTuple):
 # Each scene takes Callgrind many seconds, so the dimensions of a scene grow together.
 SCENES: dict[str, dict[Callable[[OneNode, int], object], int]] = {
     "others": {accounts: 200, sockets: 50},
-    "account": {chats: 100, archived: 150, contacts: 50, devices: 3},
+    "chats": {chats: 100},
+    "answered": {read_chats: 100},
+    "account": {archived: 60, contacts: 30, devices: 3},
     # A page shows ten users of each emoji, so it grows up to 240 reactions.
     "group": {members: 20, bans: 60, followers: 60, reactions: 240},
     "history": {files: 120, messages: 1_000, replies: 150},

@@ -14,7 +14,6 @@ CODES = ROOT / "Sources/ControlPlane/ZooKeeperWire/Types/OperationCode.swift"
 # Bytes go as they are, and a tuple is its fields.
 Field = str | bool | int | bytes | list["Field"] | tuple["Field", ...]
 OPEN_TO_ALL: Field = [(31, "world", "anyone")]
-ANY_VERSION = -1
 PERSISTENT, EPHEMERAL, CONTAINER, TIME_TO_LIVE = 0, 1, 4, 5
 END_OF_MULTI: Field = (-1, True, -1)
 WATCH_EVENT_XID = -1
