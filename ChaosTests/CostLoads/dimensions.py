@@ -145,7 +145,8 @@ def messages(scene: OneNode, count: int) -> None:
     fixtures = scene.fixtures
     fixtures.call(fixtures.peer, "POST /v1/chats/{direct}/messages", TEXT)
     fixtures.fill("{seq}")
-    scene.send_as(fixtures.peer, [scene.draft(fixtures.chat) | TEXT for _ in range(count)])
+    for user in fixtures.me, fixtures.peer:
+        scene.send_as(user, [scene.draft(fixtures.chat) | TEXT for _ in range(count // 2)])
     scene.flush()
 
 
