@@ -147,7 +147,8 @@ def messages(scene: OneNode, count: int) -> None:
     fixtures.fill("{seq}")
     for user in fixtures.me, fixtures.peer:
         scene.send_as(user, [scene.draft(fixtures.chat) | TEXT for _ in range(count // 2)])
-    scene.flush()
+        # After only one flush, the leader rules out a new client id without reading a file.
+        scene.flush()
 
 
 def replies(scene: OneNode, count: int) -> None:
