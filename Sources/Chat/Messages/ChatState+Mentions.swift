@@ -66,7 +66,7 @@ extension ChatState {
 
     mutating func forgetMentions(at seq: SequenceNumber, except users: [UserID] = []) {
         for member in members.indices
-        where members[member].allMentions.contains(seq) && !users.contains(members[member].user) {
+        where members[member].hasMention(at: seq) && !users.contains(members[member].user) {
             members[member].forgetMentions { $0 == seq }
         }
     }

@@ -37,13 +37,24 @@ struct UnreadReading: EntryReading {
         fileprivate func found(in recent: RecentMessages) -> [UnreadMessage] {
             let messages = recent.messages(after: span.after)
             let inSpan = messages.prefix { $0.seq <= span.through }
-            return members.compactMap { member in
-                let older = member.lastOlder > span.after ? member.lastOlder : nil
-                guard older != nil || inSpan.reversed().contains(where: member.hasUnread),
-                    let seq = messages.last(where: member.hasUnread)?.seq ?? older
-                else { return join(of: member) }
-                return found(seq, for: member)
+            var all: [UnreadMessage] = []
+            // By index, so that a member's state is copied only if something may be found.
+            for index in members.indices {
+                let lastOlder: SequenceNumber = members[index].lastOlder
+                let older: SequenceNumber? = lastOlder > span.after ? lastOlder : nil
+                guard older != nil || !inSpan.isEmpty || members[index].joined > span.after else {
+                    continue
+                }
+                let member: MemberState = members[index]
+                if older != nil || inSpan.reversed().contains(where: { member.hasUnread($0) }),
+                    let seq = messages.last(where: { member.hasUnread($0) })?.seq ?? older
+                {
+                    all.append(found(seq, for: member))
+                } else if let joined = join(of: member) {
+                    all.append(joined)
+                }
             }
+            return all
         }
 
         /// The member's addition to a group chat, if it lies in the span. It may notify too.
@@ -104,8 +115,12 @@ struct UnreadReading: EntryReading {
 extension MemberState {
     /// The highest `seq` in the member's `OlderMessages` of the main conversation and of all
     /// threads. These sum up the unread messages that have left `RecentMessages`.
-    fileprivate var lastOlder: SequenceNumber {
-        threads.reduce(main.older?.last ?? .zero) { max($0, $1.position.older?.last ?? .zero) }
+    @inline(__always) fileprivate var lastOlder: SequenceNumber {
+        var last: SequenceNumber = main.older?.last ?? .zero
+        for index in threads.indices {
+            last = max(last, threads[index].position.older?.last ?? .zero)
+        }
+        return last
     }
 }
 

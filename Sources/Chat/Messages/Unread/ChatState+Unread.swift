@@ -135,7 +135,7 @@ extension MemberState {
 
 extension MessageRules {
     /// Whether the message is neither erased nor expired at log time.
-    fileprivate func isPresent(_ message: RecentMessage) -> Bool {
+    func isPresent(_ message: RecentMessage) -> Bool {
         (erased.isEmpty || erased[message.author] == nil) && !expiry.hasEnded(message.lifetime)
     }
 }

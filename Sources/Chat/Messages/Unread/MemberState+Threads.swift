@@ -35,6 +35,14 @@ extension MemberState {
         return all
     }
 
+    /// Whether `allMentions` has `seq`. Inlined, because a call would copy the member's state.
+    @inline(__always) func hasMention(at seq: SequenceNumber) -> Bool {
+        for index in threads.indices where threads[index].position.mentions.contains(seq) {
+            return true
+        }
+        return main.mentions.contains(seq)
+    }
+
     /// Whether the message is in the main conversation, is in a thread that the member follows, or
     /// is an unread mention of the member.
     func attends(to message: RecentMessage) -> Bool {
