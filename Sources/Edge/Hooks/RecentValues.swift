@@ -24,7 +24,9 @@ struct RecentValues<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         newerWeight += weight
     }
 
-    mutating func insert(_ key: Key) where Value == Void { set((), for: key) }
+    mutating func insert(_ key: Key) where Value == Void {
+        if newer.index(forKey: key) == nil { set((), for: key) }
+    }
 
     /// Returns whether the table had the key.
     @discardableResult mutating func remove(_ key: Key) -> Bool {
