@@ -27,6 +27,9 @@ struct ShowChat: Operation {
     private let time: WallTime
     private var query: MessageQuery
     private var row: ChatHead?
+    /// The settings while the user's blocks are looked up. They must not be used without those,
+    /// because a blocked user's message would bring the chat back from the archive.
+    private var pendingSettings = ChatSettings()
     private var settings: ChatSettings?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -47,15 +50,17 @@ struct ShowChat: Operation {
             }
             row = found
             guard settings == nil else { break }
-            return .ask(.lookUp(.chatList(of: user)))
-        case .found(.chatList(let account)):
-            let own = account.settings(of: chat)
+            return .ask(.lookUp(.settings(of: user, chat)))
+        case .found(.settings(let own)):
+            pendingSettings = own
+            return .ask(.lookUp(.blocked(by: user)))
+        case .found(.blocked(let blocked)):
+            let own: ChatSettings = pendingSettings
             settings = own
             // The user may have hidden messages, by clearing the chat's history or by blocking
             // their authors. Then read the row again without those messages.
-            guard own.hiddenThrough > .zero || !account.blocked.isEmpty else { break }
-            query = .shownRow(
-                chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
+            guard own.hiddenThrough > .zero || !blocked.isEmpty else { break }
+            query = .shownRow(chat: chat, user: user, cleared: own.hiddenThrough, blocked: blocked)
             return start()
         // The chat was found, so answer without the user's settings if the membership group fails.
         case .failed where row != nil && settings == nil, .found where row != nil: break

@@ -116,6 +116,17 @@ struct ArchiveWatch: Sendable {
         setMuteTimer(of: user, at: now)
     }
 
+    /// Remembers whether one chat is archived until a message.
+    private mutating func recordSettings(
+        _ own: ChatSettings, of chat: ChatID, for user: UserID, at now: Moment
+    ) {
+        let muteEnd: WallTime? = own.archivedAt == nil ? nil : own.mutedUntil
+        users.update(user) { (watched: inout Watched) -> Void in
+            watched.archived?[chat] = muteEnd
+        }
+        if let muteEnd, muteEnd > now.wall { setMuteTimer(of: user, at: now) }
+    }
+
     // MARK: Pushes
 
     /// Schedules a review if this activity may have brought the chat back from the user's archive.
@@ -160,7 +171,7 @@ struct ArchiveWatch: Sendable {
             }
             running[user] = true
             let chats = users.update(user) { exchange(&$0.changed, with: SortedMap()).keys }
-            return ArchiveReview(of: chats ?? [], for: user)
+            return ArchiveReview(of: chats ?? [], for: user, readsAccount: lacksSettings(of: user))
         }
         return nil
     }
@@ -171,6 +182,8 @@ struct ArchiveWatch: Sendable {
     ) -> ClusterRequest? {
         if case .found(.chatList(let account)) = answer {
             record(Array(zip(account.settings, account.values)), of: review.user, at: now)
+        } else if case .found(.settings(let own)) = answer, let chat = review.chats.last {
+            recordSettings(own, of: chat, for: review.user, at: now)
         }
         if let request = review.next(answer, at: now.wall) { return request }
         end(review, at: now.monotonic)
@@ -180,6 +193,11 @@ struct ArchiveWatch: Sendable {
     private mutating func end(_ done: ArchiveReview, at now: Instant) {
         running[done.user] = nil
         for chat in done.skipped { review(chat, of: done.user, at: now + Self.retryDelay) }
+        if let watched = users[done.user], watched.archived?.isEmpty == true,
+            watched.changed.isEmpty
+        {
+            remove(done.user)
+        }
     }
 
     /// Adds the chat to the user's next review, and schedules that review unless it is scheduled.

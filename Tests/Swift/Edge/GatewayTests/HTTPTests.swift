@@ -358,10 +358,10 @@ import Testing
             read: SequenceNumber(3), unread: 2, last: entry(9, from: user, "x"),
             membersVersion: 5)
         rig.answer(.page(.list(index: .zero, [head], isDone: true)))
-        #expect(rig.asked.map(\.question) == [.lookUp(.chatList(of: user))])
+        #expect(rig.asked.map(\.question) == [.lookUp(.settings(of: user, ChatID(4)))])
         var settings = ChatSettings()
         settings.isPinned = true
-        rig.answer(.chatList(with: settings, of: ChatID(4)))
+        rig.answerSettings(settings)
         let shown = try #require(try rig.response(on: client))
         let chat = try ConversationHead(decoding: shown.body)
         #expect(chat.title == "T")

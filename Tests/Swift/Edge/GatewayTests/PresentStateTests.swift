@@ -227,7 +227,7 @@ struct PresentStateTests {
         rig.answer(row(unread: 1))
         var settings = ChatSettings()
         settings.hiddenThrough = SequenceNumber(2)
-        rig.answer(.chatList(with: settings, of: chat))
+        rig.answerSettings(settings)
         let query = MessageQuery.shownRow(chat: chat, user: ada, cleared: SequenceNumber(2))
         #expect(rig.asked.map(\.question) == [.query(query, chat: chat)])
         rig.answer(row(unread: 0))
@@ -236,13 +236,25 @@ struct PresentStateTests {
         #expect(shown.last?.text == "" && shown.last?.bodyHash == 0)
     }
 
+    @Test mutating func `a chat's settings are not used without the user's blocks`() throws {
+        let client = try call("/v1/chats/4")
+        rig.answer(row(unread: 1))
+        var settings = ChatSettings()
+        settings.isPinned = true
+        rig.answer(.found(.settings(settings)))
+        #expect(rig.asked.map(\.question) == [.lookUp(.blocked(by: ada))])
+        rig.answer(.found(.refused(.notFound)))
+        let shown = try ConversationHead(decoding: try body(on: client))
+        #expect(shown.unread == 1 && !shown.settings.isPinned)
+    }
+
     @Test(arguments: [false, true])
     mutating func `a request that was answered is accepted again`(hasAnswered: Bool) throws {
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1, hasAnswered: hasAnswered))
         var settings = ChatSettings()
         settings.request = ChatRequest(from: UserID(9))
-        rig.answer(.chatList(with: settings, of: chat))
+        rig.answerSettings(settings)
         let shown = try ConversationHead(decoding: try body(on: client))
         #expect(shown.lastMessage?.text == "new")
         #expect(shown.settings.requestedBy == (hasAnswered ? nil : UserID(9)))

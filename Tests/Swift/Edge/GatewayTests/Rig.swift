@@ -229,6 +229,12 @@ struct Rig {
         act { $0.answered(request, .found(.chatList(account)), at: $1, into: &$2) }
     }
 
+    /// Answers the look-up of one chat's settings, and then that of the user's blocks.
+    mutating func answerSettings(_ settings: ChatSettings, blocking blocked: [UserID] = []) {
+        answer(.found(.settings(settings)))
+        answer(.found(.blocked(blocked)))
+    }
+
     mutating func finishWork(_ result: GatewayWorkResult) {
         let request = works.removeFirst().request
         act { $0.workDone(request, result, at: $1, into: &$2) }
@@ -347,13 +353,3 @@ func entry(
 }
 
 let clientID = "01890a5d-ac96-774b-bcce-b302099a8057"
-
-extension ClusterResponse {
-    /// The account of a user who has one chat, with these settings.
-    static func chatList(with settings: ChatSettings, of chat: ChatID) -> ClusterResponse {
-        let list = UserChatList(
-            position: 1, count: 1, partitions: [.of(chat: chat)], settings: [chat],
-            values: [settings], updates: UserUpdateList(through: .zero))
-        return .found(.chatList(list))
-    }
-}

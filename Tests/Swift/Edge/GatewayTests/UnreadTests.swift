@@ -239,7 +239,7 @@ struct UnreadTests {
         }
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1, showsNewest: true))
-        rig.answer(account(blocking: [UserID(9)]))
+        rig.answerSettings(ChatSettings(), blocking: [UserID(9)])
         let query = MessageQuery.shownRow(
             chat: chat, user: ada, cleared: .zero, blocked: [UserID(9)])
         #expect(questions == [.query(query, chat: chat)])
