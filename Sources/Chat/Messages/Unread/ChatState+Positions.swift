@@ -124,9 +124,8 @@ extension ChatState {
     mutating func readImport(
         after before: SequenceNumber, at index: LogIndex, under rules: MessageRules
     ) {
-        let newest: RecentMessage? = recent?.messages.last(where: rules.isPresent)
-        for member in members.indices {
-            if recent != nil, hasUnreadMessages(member, newest: newest, under: rules) { continue }
+        for member in members.indices
+        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
             // The member may not have seen the replies in unfollowed threads. So the position in
             // all threads moves only if it was at the head.
             let readScopes: ThreadFilter =
@@ -134,19 +133,6 @@ extension ChatState {
             let mark = Mark(chat: chat, user: members[member].user, read: head, in: readScopes)
             _ = raise(member, to: mark, at: index, under: rules, knowing: Findings())
         }
-    }
-
-    /// Whether the member's unread count is above zero. For most members, `newest` decides that
-    /// without counting. It is the last of `recent` that is neither expired nor erased.
-    @inline(__always) private func hasUnreadMessages(
-        _ member: Int, newest: RecentMessage?, under rules: MessageRules
-    ) -> Bool {
-        if let newest, newest.seq > members[member].read {
-            if newest.thread == nil, newest.author != members[member].user { return true }
-        } else if members[member].threads.isEmpty, members[member].main.older == nil {
-            return false
-        }
-        return concerns(of: member, under: rules).unreadMessages.counts.total > 0
     }
 
     /// Whether a member has written in the chat or, in a group chat, has read something. Either

@@ -135,7 +135,7 @@ extension MemberState {
 
 extension MessageRules {
     /// Whether the message is neither erased nor expired at log time.
-    func isPresent(_ message: RecentMessage) -> Bool {
+    fileprivate func isPresent(_ message: RecentMessage) -> Bool {
         (erased.isEmpty || erased[message.author] == nil) && !expiry.hasEnded(message.lifetime)
     }
 }
