@@ -157,7 +157,7 @@ extension MembershipMachine {
         let user = user(at: index)
         var leftCount = 0
         for chat in users[index].chats {
-            guard let place = self.index(of: chat), chats[place].kind == .group,
+            guard let place = self.index(of: chat), chats.read(at: place, { $0.kind == .group }),
                 let member = chats[place].memberIndex(of: user)
             else { continue }
             guard leftCount < MembershipBounds.groupsLeftMaximum else { return .unfinished }
@@ -170,6 +170,9 @@ extension MembershipMachine {
             enqueue(.leave(chat, by: user))
         }
         for other in users[index].friends.relations.keys {
+            // Each ended relation adds an update, which searches the earlier ones. `erase` drops
+            // them all anyway.
+            users[index].updates = UserUpdates()
             send(.endRelation(of: user, with: other, .removed), into: &effects)
         }
         let wasDeleted = users[index].isDeleted

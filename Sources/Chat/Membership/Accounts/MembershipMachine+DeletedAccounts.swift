@@ -18,12 +18,14 @@ extension MembershipMachine {
     /// because nobody would read the messages. `index` is the account's position in `users`.
     mutating func closeDirectChats(of index: Int, into effects: inout [MembershipEffect]) {
         if isPlanted(.deletedAccountReceives) { return }
+        let deleted: UserID = user(at: index)
         for partner in partners(of: index) {
-            _ = passOnRight(of: partner, inChatWith: index, into: &effects)
+            let right = WritingRight(giver: deleted, writer: partner, mayWrite: false, isNew: true)
+            send(.right(right), into: &effects)
             // Tell the other member, so that the chat no longer counts towards their limit of
             // chats.
             if format.has(.limitsWithoutDeletedAccounts) {
-                send(.peerDeleted(user(at: index), of: partner), into: &effects)
+                send(.peerDeleted(deleted, of: partner), into: &effects)
             }
         }
     }

@@ -11,8 +11,7 @@ struct UserUpdates: Sendable {
     /// The update replaces an earlier one about the same thing. Otherwise a full list drops its
     /// oldest.
     mutating func add(_ update: UserUpdate, at index: LogIndex) {
-        let subject = update.subject
-        if let present = all.firstIndex(where: { $0.update.subject == subject }) {
+        if let present = place(of: update.subject) {
             all.remove(at: present)
         } else if all.count == MembershipBounds.updatesMaximum {
             let oldest: LogIndex = all.removeFirst().index
@@ -20,6 +19,31 @@ struct UserUpdates: Sendable {
         }
         all.reserveOneMore()
         all.append((index, update))
+    }
+
+    /// Each kind has its own search, because building and comparing the subject of every stored
+    /// update costs several times as much. One command can add updates for thousands of users.
+    private func place(of subject: UserUpdate.Subject) -> Int? {
+        switch subject {
+        case .membership(let chat):
+            return firstPlace { if case .left(chat) = $0 { true } else { false } }
+        case .friend(let user):
+            return firstPlace { if case .friend(user, _) = $0 { true } else { false } }
+        case .muted(let chat):
+            return firstPlace { if case .muted(chat, _) = $0 { true } else { false } }
+        case .settings(let chat):
+            return firstPlace { if case .settings(chat, _) = $0 { true } else { false } }
+        case .data(let key):
+            return firstPlace { if case .data(key, _) = $0 { true } else { false } }
+        case .clearing(let chat):
+            return firstPlace { if case .uncleared(chat) = $0 { true } else { false } }
+        }
+    }
+
+    @inline(__always)
+    private func firstPlace(where matches: (UserUpdate) -> Bool) -> Int? {
+        for place in all.indices where matches(all[place].update) { return place }
+        return nil
     }
 
     /// The updates that say that the user has left one of these chats.

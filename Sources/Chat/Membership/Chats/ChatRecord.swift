@@ -195,12 +195,29 @@ struct ChatRecord: Sendable {
     /// act as owner, and only the members with the highest rating are candidates. Among them it is
     /// the admin who joined first or, without admins, the member who joined first.
     ///
-    /// - Parameter adminsOnly: true for a channel, which only an admin inherits. Without an admin,
-    ///   the result is then nil.
+    /// - Parameters:
+    ///   - adminsOnly: true for a channel, which only an admin inherits. Without an admin, the
+    ///     result is then nil.
+    ///   - standing: at most 0. It reads the member's account, so it is called only for members
+    ///     who could still win.
     func successorIndex(adminsOnly: Bool, by standing: (Member) -> Int) -> Int? {
-        let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
         let candidates: [Int] = members.indices.filter { !adminsOnly || members[$0].role == .admin }
-        return candidates.min { ranks[$0] < ranks[$1] }
+        guard var best = candidates.min(by: { isSenior($0, to: $1) }) else { return nil }
+        var highest: Int = standing(members[best])
+        for index in candidates where highest < 0 || isSenior(index, to: best) {
+            let rating: Int = standing(members[index])
+            if rating > highest || (rating == highest && isSenior(index, to: best)) {
+                (best, highest) = (index, rating)
+            }
+        }
+        return best
+    }
+
+    /// Whether the member at `index` has a higher role, or the same role and has joined earlier.
+    private func isSenior(_ index: Int, to other: Int) -> Bool {
+        let (one, another): (Member, Member) = (members[index], members[other])
+        guard one.role == another.role else { return one.role.rawValue > another.role.rawValue }
+        return one.joinVersion < another.joinVersion
     }
 
     var chatMembers: [ChatMember] {

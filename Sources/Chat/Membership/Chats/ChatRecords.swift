@@ -60,6 +60,13 @@ struct ChatRecords: Sendable {
         }
     }
 
+    /// Passes the record to `body` in place. Reading through the subscript copies it.
+    ///
+    /// - Precondition: the chat at this place is not freed.
+    func read<Value>(at place: Int, _ body: (borrowing ChatRecord) -> Value) -> Value {
+        chunks[place / 64].records.read(at: offset(of: place), body)
+    }
+
     /// Passes each record to `body` in place.
     func readEach(_ body: (borrowing ChatRecord) -> Void) {
         for chunk in chunks {

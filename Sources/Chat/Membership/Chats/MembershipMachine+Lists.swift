@@ -108,8 +108,10 @@ extension MembershipMachine {
 
     /// The direct chat between the user at `index` and `peer`, in whichever membership group it is.
     func directChat(of index: Int, with peer: UserID) -> ChatID? {
-        self.index(of: DirectPair(user(at: index), peer)).map { chats[$0].chat }
-            ?? users[index].directsElsewhere[peer]
+        guard let place = self.index(of: DirectPair(user(at: index), peer)) else {
+            return users[index].directsElsewhere[peer]
+        }
+        return chats.read(at: place) { $0.chat }
     }
 
     /// The other member of a user's chat; nil unless it is a direct chat.
@@ -123,8 +125,9 @@ extension MembershipMachine {
     /// The other users of a user's direct chats.
     func partners(of index: Int) -> [UserID] {
         let user = user(at: index)
-        let here = users[index].boundedChats.compactMap { chat in
-            self.index(of: chat).flatMap { chats[$0].peer(of: user) }
+        let here: [UserID] = users[index].boundedChats.compactMap { (chat: ChatID) -> UserID? in
+            guard let place = self.index(of: chat) else { return nil }
+            return chats.read(at: place) { $0.peer(of: user) }
         }
         let elsewhere = users[index].directsElsewhere.all.filter { !users[index].skips($0.chat) }
         return here + elsewhere.map(\.peer)

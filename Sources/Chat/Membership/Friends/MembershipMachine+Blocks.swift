@@ -103,8 +103,8 @@ extension MembershipMachine {
     mutating func enforce(
         _ right: WritingRight, in chat: ChatID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard let place = index(of: chat), chats[place].kind == .direct,
-            let member = chats[place].memberIndex(of: right.writer)
+        guard let place = index(of: chat), chats.read(at: place, { $0.kind == .direct }),
+            let member = chats.read(at: place, { $0.memberIndex(of: right.writer) })
         else { return .recorded }
         // The flag `unheard` records that the member may not write.
         let marks: MemberMarks = right.mayWrite ? [] : .unheard
@@ -116,8 +116,9 @@ extension MembershipMachine {
             _ = decide(
                 .mayWrite(right.writer, right.mayWrite), by: right.giver, in: place, into: &effects)
         }
-        let version = chats[place].members[member].roleVersion
-        return chats[place].reply(version: version, isNew: false)
+        return chats.read(at: place) { record in
+            record.reply(version: record.members[member].roleVersion, isNew: false)
+        }
     }
 }
 

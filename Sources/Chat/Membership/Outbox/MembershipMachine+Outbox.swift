@@ -20,14 +20,15 @@ extension MembershipMachine {
         _ action: MembershipChange.Action, by actor: UserID, in index: Int,
         into effects: inout [MembershipEffect]
     ) -> UInt64 {
-        let isFirst = chats[index].pending.isEmpty
+        let chat: ChatID = chats.read(at: index) { $0.chat }
+        let isFirst: Bool = chats.read(at: index) { $0.pending.isEmpty }
         let version = chats[index].decide(action, by: actor, importTime: importTime)
         outboxCount += 1
         // If there are several membership groups, the reply lists the unfinished work that the
         // command has caused (`consequences`), and the caller waits for it.
-        if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
+        if isDivided { consequences.append(.change(chat, version: version)) }
         if isFirst {
-            pendingChats.insert(chats[index].chat)
+            pendingChats.insert(chat)
             announce(index, into: &effects)
         }
         return version
@@ -77,6 +78,7 @@ extension MembershipMachine {
     }
 
     private func announce(_ index: Int, into effects: inout [MembershipEffect]) {
-        if let change = chats[index].announced { effects.append(.outbox(change)) }
+        let next: MembershipChange? = chats.read(at: index) { $0.announced }
+        if let change = next { effects.append(.outbox(change)) }
     }
 }
