@@ -21,7 +21,8 @@ CALLGRIND = [
 def last_dump(dumps: pathlib.Path, process_id: int) -> pathlib.Path:
     paths = list(dumps.glob(f"{process_id}.*"))
     expect(paths, "costs was built without Valgrind: touch ChaosTests/CostProbes/*.c")
-    return max(paths, key=lambda path: path.stat().st_mtime_ns)
+    # Two files can have the same time. Callgrind numbers those of a process in order.
+    return max(paths, key=lambda path: (path.stat().st_mtime_ns, int(path.suffix[1:])))
 
 
 class Meter:

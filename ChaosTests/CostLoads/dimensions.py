@@ -4,11 +4,12 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from fixtures import ClosableSocket, OneNode
+from scene import User
 from znodes import EPHEMERAL, Coordination, creation
 
 TEXT = {"text": "The water is cold today"}
 EMOJIS = [chr(0x1F600 + number) for number in range(24)]
-# An export once read each chat with over 1,024 entries that are not messages.
+# An export must skip a chat of others even if it has over 1,024 entries that are not messages.
 REACTIONS_OF_BUSY_CHAT = 1_100
 
 
@@ -24,12 +25,14 @@ def accounts(scene: OneNode, count: int) -> None:
     scene.calls(scene.on_behalf(user, "POST /v1/reports", report) for user in users)
 
 
-def sockets(scene: OneNode, count: int) -> list[str]:
-    """other users who are connected"""
-    users = scene.register(scene.new_name(), count)
+def connect(scene: OneNode, users: list[User]) -> None:
     for socket in [ClosableSocket(scene.cluster, 1, user.token) for user in users]:
         socket.answer()
-    return [user.id for user in users]
+
+
+def sockets(scene: OneNode, count: int) -> None:
+    """other users who are connected"""
+    connect(scene, scene.register(scene.new_name(), count))
 
 
 def groups(scene: OneNode, count: int) -> None:
@@ -44,6 +47,7 @@ def busy_chats(scene: OneNode, count: int) -> None:
     for _ in range(count):
         chat = scene.new_group(user.id, [])
         seq = scene.call(user, f"POST /v1/chats/{chat}/messages", TEXT)["seq"]
+        # Only the draft of a deletion has no text.
         frames = [
             scene.draft(chat, "delete", seq=seq, emoji=EMOJIS[0], on=number % 2 == 0)
             | {"op": "react"}
@@ -85,11 +89,10 @@ def letters(scene: OneNode, count: int) -> None:
 def contacts(scene: OneNode, count: int) -> None:
     """my friends, and as many blocked users, friend requests and chat requests"""
     me = scene.fixtures.me
-    askers = scene.new_accounts(count)
-    for users in askers, scene.new_accounts(count):
-        scene.calls(scene.on_behalf(user, "POST /v1/friends", {"user": me.id}) for user in users)
-        if users is askers:
-            scene.calls((f"POST /v1/friends/{user}/accept", me.token, b"") for user in users)
+    friends, askers = scene.new_accounts(count), scene.new_accounts(count)
+    scene.calls(scene.on_behalf(user, "POST /v1/friends", {"user": me.id}) for user in friends)
+    scene.calls((f"POST /v1/friends/{user}/accept", me.token, b"") for user in friends)
+    scene.calls(scene.on_behalf(user, "POST /v1/friends", {"user": me.id}) for user in askers)
     scene.calls((f"PUT /v1/blocks/{user}", me.token, b"") for user in scene.new_accounts(count))
     body = {"kind": "direct", "user": me.id}
     strangers = scene.register(scene.new_name(), count)
@@ -128,12 +131,11 @@ def listeners(scene: OneNode, count: int) -> None:
     """members of my group who are connected"""
     users = scene.register(scene.new_name(), count)
     add_members(scene, [user.id for user in users])
-    for socket in [ClosableSocket(scene.cluster, 1, user.token) for user in users]:
-        socket.answer()
+    connect(scene, users)
 
 
 def bans(scene: OneNode, count: int) -> None:
-    """former members who are banned from my group, and one invite for 30 of them"""
+    """former members who are banned from my group, and one invite for every 30 of them"""
     me, chat = scene.fixtures.me, scene.fixtures.chat
     lines = [f"DELETE /v1/chats/{chat}/members/{user}?ban=true" for user in members(scene, count)]
     scene.calls((line, me.token, b"") for line in lines)

@@ -179,6 +179,21 @@ class Fixtures:
         self.call(self.me, "DELETE /v1/chats/{chat}/members/{stranger.id}?ban=true")
         return self.stranger
 
+    @cached_property
+    def spammer(self) -> User:
+        """A member of `chat` who has sent one message."""
+        line = self.fill("PUT /v1/chats/{chat}/members/{stranger.id}")
+        self.scene.calls([self.scene.on_behalf(self.me.id, line, {})])
+        self.call(self.stranger, "POST /v1/chats/{chat}/messages", {"text": "Cheap boats"})
+        return self.stranger
+
+    @cached_property
+    def external(self) -> str:
+        """The app's id of a user."""
+        name = self.name
+        self.call(self.app, "POST /v1/users", {"external": name})
+        return name
+
     # My account
 
     @cached_property

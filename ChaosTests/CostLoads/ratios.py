@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
-from cluster import MILLISECOND, SECOND, Failure, Program, expect
+from cluster import MILLISECOND, SECOND, Cluster, Failure, Program, expect
 from counting import last_dump, launcher
 from dimensions import DIMENSIONS, SCENES, SCENES_WITHOUT_PUSH
 from fixtures import Fixtures, OneNode
@@ -62,7 +62,7 @@ def choose(dimensions: list[str] | None, text: str, is_sample: bool) -> list[Tri
 
 
 class RowMeter:
-    """Counts calls on forks of a scene that has grown in one dimension."""
+    """Counts calls on forks of a scene that has grown."""
 
     def __init__(self, scene: OneNode, dumps: pathlib.Path) -> None:
         self.scene, self.dumps = scene, dumps
@@ -79,7 +79,7 @@ class RowMeter:
         for row in rows:
             if not row.is_global:
                 known = set(cluster.connections)
-                # The counted call fails in the same way, and reports it.
+                # Some rows succeed only with the grown fixtures. The counted call reports all else.
                 with contextlib.suppress(Failure):
                     row.prepare(Fixtures(self.scene))()
                 for number in cluster.connections.keys() - known:
@@ -101,15 +101,12 @@ class RowMeter:
     ) -> tuple[Cost, int]:
         """The cost of the call and of the work that follows it, and their microseconds."""
         with self.scene.fork() as scene:
-            cluster, call = scene.cluster, prepare(scene)
-            cluster.run(AFTERMATH + (START - AFTERMATH - cluster.now) % SECOND)
-            # This drops what Callgrind has counted so far.
-            cluster.ask("end")
-            began = cluster.now
-            call()
-            cluster.run(AFTERMATH + (began + DURATION - AFTERMATH - cluster.now) % SECOND)
-            cluster.ask("end")
-            duration = cluster.now - began
+            try:
+                duration = self.run(scene.cluster, prepare(scene))
+            except Failure:
+                # End the fork, so that the next row starts from the scene.
+                self.scene.cluster.ask("exit")
+                raise
         dump = last_dump(self.dumps, scene.process_id)
         profile = Profile(dump)
         if report:
@@ -119,6 +116,18 @@ class RowMeter:
         total = profile.own.total()
         return Cost(total, total - profile.within("countedWork")), duration
 
+    @staticmethod
+    def run(cluster: Cluster, call: Callable[[], None]) -> int:
+        """Leaves the call in Callgrind's last file, and returns that file's microseconds."""
+        cluster.run(AFTERMATH + (START - AFTERMATH - cluster.now) % SECOND)
+        # This drops what Callgrind has counted so far.
+        cluster.ask("end")
+        began = cluster.now
+        call()
+        cluster.run(AFTERMATH + (began + DURATION - AFTERMATH - cluster.now) % SECOND)
+        cluster.ask("end")
+        return cluster.now - began
+
 
 def measure(
     scene: OneNode,
@@ -127,6 +136,7 @@ def measure(
     dumps: pathlib.Path,
     reports: pathlib.Path | None,
 ) -> list[Cost | Failure]:
+    # Made before the scene grows, so that they have the same ids at both sizes.
     scene.fixtures.fill(["{seq}", "{direct}"])
     for name in trial.dimensions:
         DIMENSIONS[name].grow(scene, factor * DIMENSIONS[name].usual_size)
@@ -138,8 +148,6 @@ def measure(
         try:
             costs.append(meter.measure(row, reports and reports / stem))
         except Failure as failure:
-            # The row's fork is still running.
-            scene.cluster.ask("exit")
             costs.append(failure)
     return costs
 

@@ -1,4 +1,7 @@
-"""The operations that have no row, because the scene lacks mail, a bucket or a second node."""
+"""The operations that have no row, and what bounds their costs.
+
+Most of them need what no scene has: mail, a bucket or a second node.
+"""
 
 ORDER = "plans from the tables and reports of nodes and groups, as the row of nodes/*/change does"
 ONE_PART = "reads one attachment part"

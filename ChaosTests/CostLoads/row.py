@@ -6,10 +6,13 @@ from collections.abc import Callable
 from typing import Any
 
 from cluster import JSON, Connection, expect
+from dimensions import DIMENSIONS
 from fixtures import ClosableSocket, Fixtures
 from znodes import Word
 
 ADMIN_PATHS = "/admin/", "/healthz", "/readyz", "/metrics"
+# Several operations share this path, and the name of the query's parameter chooses one.
+CHOSEN_BY_QUERY = "GET /v1/users?"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,6 +50,8 @@ class Row:
     sample: str = ""
 
     def __post_init__(self) -> None:
+        unknown = set(self.dimensions) - DIMENSIONS.keys()
+        expect(not unknown, f"{self.name}: no scene grows in {unknown}")
         may_grow = bool(self.linear or self.linear_in_workers or self.scanned)
         expect(may_grow == bool(self.job), f"{self.name}: a cost grows only with a stated job")
         expect(self.sample in ("", *self.dimensions), f"{self.name}: the sample is no dimension")
@@ -58,6 +63,8 @@ class Row:
     @property
     def operation(self) -> str:
         """The call without its query, and with `*` for each variable segment."""
+        if self.call.startswith(CHOSEN_BY_QUERY):
+            return self.call[: self.call.index("=") + 1]
         return re.sub(r"\{.*?\}|(?<=/)\d+(?=/|$)", "*", self.call.partition("?")[0])
 
     @property

@@ -16,7 +16,7 @@ USER = "accounts chats"
 ACCOUNT = f"{USER} contacts devices"
 HISTORY = "bans messages replies"
 GROUP = f"members {HISTORY}"
-# What each call has that tells a chat's members of something.
+# How each call may grow that tells a chat's members of something.
 ENTRY: JSON = {
     "scanned": "members followers reactions",
     "linear": "listeners",
@@ -33,6 +33,9 @@ def frame(**fields: object) -> dict[str, object]:
 
 # The formatter would give each field a line of its own.
 # fmt: off
+LINK = Row(f"POST {ME}/identities", ACCOUNT, {"external": "{name}"}, by="app", header=AS_ME)
+PUBLISH = Row("PUT /v1/devices/{me.device}/keys", "accounts contacts devices",
+    {"packages": ["AAEAASBh"]}, scanned="chats", job="looks for sealed chats")
 ACCOUNTS = [
     Row("POST /v1/users", "accounts", {"name": "{name}"} | PROOF, by="nobody"),
     Row("POST /v1/users", "accounts", {"external": "{name}"}, by="app", variant="external"),
@@ -48,13 +51,12 @@ ACCOUNTS = [
     Row(f"DELETE {ME}", "accounts messages files", PROOF, linear="chats contacts devices members",
         job="ends each, and finds an heir"),
     Row(f"PUT {ME}/password", USER, {"old": PASSWORD, "new": "battery staple"}, **DEVICES),
-    Row(f"DELETE {ME}/password", USER, PROOF, after=(Row(f"GET {ME}/identities?{{identity}}"),),
-        **DEVICES),
+    Row(f"DELETE {ME}/password", USER, PROOF, after=(LINK,), **DEVICES),
     Row(f"POST {ME}/totp", ACCOUNT, PROOF),
     Row(f"PUT {ME}/totp", ACCOUNT, {"otp": "{otp}"} | PROOF),
     Row(f"DELETE {ME}/totp", ACCOUNT, {"otp": "{recovery_code}"} | PROOF),
     Row(f"GET {ME}/identities", ACCOUNT),
-    Row(f"POST {ME}/identities", ACCOUNT, {"external": "{name}"}, by="app", header=AS_ME),
+    LINK,
     Row(f"DELETE {ME}/identities/{{identity}}", ACCOUNT, by="app", header=AS_ME),
     Row(f"GET {ME}/data", "accounts", linear="devices", job="lists the keys"),
     Row(f"GET {ME}/data/{{value}}", ACCOUNT),
@@ -64,7 +66,7 @@ ACCOUNTS = [
     Row("GET /v1/users?ids={peer.id},{stranger.id}", ACCOUNT + " members", finds="users"),
     Row("GET /v1/users?q={stranger.name}", "accounts", finds="users", is_cached=True,
         linear="chats contacts", job="tries up to 1,000 partners first"),
-    Row("GET /v1/users?external=4712", "accounts", by="app"),
+    Row("GET /v1/users?external={external}", "accounts", by="app", finds="users"),
     Row("GET /v1/users/{peer.id}", ACCOUNT + " members"),
     Row("POST /v1/sessions", USER + " sockets", {"name": "{me.name}"} | PROOF, by="nobody",
         **DEVICES),
@@ -80,10 +82,9 @@ ACCOUNTS = [
     Row("PUT /v1/devices/{me.device}/push", USER, {"provider": "apns", "token": "{digest}"},
         **DEVICES),
     Row("DELETE /v1/devices/{pushed_device}/push", USER, **DEVICES),
-    Row("PUT /v1/devices/{me.device}/keys", "accounts contacts devices", {"packages": ["AAEAASBh"]},
-        scanned="chats", job="looks for sealed chats"),
+    PUBLISH,
     Row("POST /v1/keys", "accounts chats contacts", {"users": ["{me.id}"]}, by="peer",
-        linear="devices", job="claims a package of each"),
+        after=(PUBLISH,), finds="keys", linear="devices", job="claims a package of each"),
     Row("GET /v1/push", "accounts"),
     Row("GET /v1/gateway", "accounts sockets groups"),
 ]
@@ -100,7 +101,8 @@ CONTACTS = [
         job="corrects the badge"),
     Row("POST /v1/reports", "accounts members messages",
         {"chat": "{chat}", "seq": "{seq}", "reason": "spam"}, by="peer"),
-    Row("DELETE /v1/requests/{stranger.id}", ACCOUNT, after=(Row("GET /v1/chats/{request}"),)),
+    Row("DELETE /v1/requests/{stranger.id}", ACCOUNT,
+        after=(Row("POST /v1/chats", body={"kind": "direct", "user": "{me.id}"}, by="stranger"),)),
     Row("POST /v1/chats/{request}/accept", ACCOUNT),
     Row("POST /v1/chats/{request}/decline", ACCOUNT),
 ]
@@ -135,7 +137,8 @@ CHATS = [
     Row("GET /v1/chats/{sealed}/group-infos", "accounts chats", finds="group_infos"),
 ]
 CLEAR = Row(f"PUT {CHAT}/settings", body={"hidden_through": "{head}"})
-PUSH = Row("GET /v1/devices?{pushed_device}")
+PUSH = Row("PUT /v1/devices/{me.device}/push", body={"provider": "apns", "token": "{digest}"})
+REPLY = Row(f"POST {CHAT}/messages", body=TEXT | {"thread": "{seq}"}, by="peer")
 MESSAGES = [
     Row(f"POST {CHAT}/messages", f"{ACCOUNT} {HISTORY} sockets groups", TEXT, **ENTRY),
     Row(f"POST {CHAT}/messages", "", {"text": "{text}"}, linear="letters", job="stores them",
@@ -153,9 +156,10 @@ MESSAGES = [
     Row(f"GET {CHAT}/messages?at={{seq}}&limit=1&people=true", f"{ACCOUNT} {GROUP} reactions",
         sample="reactions"),
     Row(f"GET {CHAT}/messages?only=messages", "members bans messages replies reactions"),
-    Row(f"GET {CHAT}/messages?thread={{seq}}", "messages replies followers"),
+    Row(f"GET {CHAT}/messages?thread={{seq}}", "messages replies followers", after=(REPLY,),
+        finds="entries"),
     Row(f"GET {CHAT}/messages?threads=false", "messages replies"),
-    Row(f"DELETE {CHAT}/messages?from={{stranger.id}}", "messages"),
+    Row(f"DELETE {CHAT}/messages?from={{spammer.id}}", "messages", finds="removed"),
     Row(f"POST {CHAT}/import", "messages",
         {"entries": [{"source": "{name}", "time": "{now}", "from": "{me.id}",
         "kind": "message"} | TEXT]}, by="app", linear="members", job="marks it as read for each"),
@@ -164,7 +168,7 @@ MESSAGES = [
     Row(f"GET {CHAT}/receipts", "messages", linear="members", job="lists them"),
     Row(f"GET {CHAT}/receipts?thread={{seq}}", "replies", linear="followers", job="lists them"),
     Row("GET /v1/threads", "accounts messages replies followers", linear="chats",
-        job="looks into each chat", sample="chats"),
+        job="looks into each chat", after=(REPLY,), finds="threads", sample="chats"),
     Row(f"PUT {CHAT}/threads/{{seq}}", "messages replies", {"following": True}, by="peer", **ENTRY),
     Row("GET /v1/search?q=map", "accounts members", linear="chats messages",
         linear_in_workers="letters", job="looks into each chat, file and unflushed text",
@@ -248,17 +252,17 @@ BACKUP = {"backup": "0" * 15 + "1"}
 BEGIN = Row(f"POST {ADMIN}/backup", body=BACKUP | {"step": "begin"})
 CAPTURE = Row(f"POST {ADMIN}/backup", body=BACKUP | {"step": "capture-messages"})
 GROUPS: JSON = {"linear": "groups", "job": "reports on each"}
-GROUP_REPORTS = """problems overview status nodes groups shards placement roster roster/progress
-    storage bucket"""
+GROUP_REPORTS = """problems overview status groups shards placement roster roster/progress storage
+    bucket"""
 SMALL_REPORTS = "history events ring ring/owner?user={me.id} upgrade settings keys"
 ADMINISTRATION = [
-    Row("GET /healthz", f"{NODE} groups"),
-    *(Row(f"GET {path}", NODE, **GROUPS) for path in ("/readyz", "/metrics")),
+    *(Row(f"GET {path}", f"{NODE} groups") for path in ("/healthz", "/readyz", f"{ADMIN}/nodes")),
+    Row("GET /metrics", NODE, **GROUPS),
     *(Row(f"GET {ADMIN}/{name}", NODE, **GROUPS) for name in GROUP_REPORTS.split()),
     *(Row(f"GET {ADMIN}/{name}", "accounts sockets groups") for name in SMALL_REPORTS.split()),
     Row(f"GET {ADMIN}/groups?digests=true", linear="groups", linear_in_workers="accounts znodes",
         job="hashes all states", sample="znodes"),
-    Row(f"POST {ADMIN}/init", "accounts groups", status=b"409"),
+    Row(f"POST {ADMIN}/init", "accounts groups", status=b"409", variant="refused"),
     Row(f"POST {ADMIN}/settings", "accounts", {"key": "chats.membersMaximum", "value": 9_000},
         linear="groups", job="tells each", is_global=True),
     Row(f"GET {ADMIN}/znodes?show=data&path={{znode}}", TREE),

@@ -17,6 +17,8 @@ OPEN_TO_ALL: Field = [(31, "world", "anyone")]
 PERSISTENT, EPHEMERAL, CONTAINER, TIME_TO_LIVE = 0, 1, 4, 5
 END_OF_MULTI: Field = (-1, True, -1)
 WATCH_EVENT_XID = -1
+# The type of a result of a multi that has failed.
+FAILED = (-1).to_bytes(4, signed=True)
 
 
 @functools.cache
@@ -69,8 +71,11 @@ class Coordination(Connection):
             for fields in batch:
                 self.write_frame((1, codes()[operation], fields))
             for _ in batch:
-                error = self.answer()["error"]
-                expect(error == 0, f"{operation} got the error {error}")
+                reply = self.answer()
+                expect(reply["error"] == 0, f"{operation} got the error {reply['error']}")
+                # A multi reports its failure only in its results.
+                has_failed = operation.startswith("multi") and reply["body"].startswith(FAILED)
+                expect(not has_failed, f"{operation} got {reply['body']!r}")
         return {}
 
     def receive(self, data: bytes) -> None:
@@ -78,7 +83,7 @@ class Coordination(Connection):
         while (end := start + 4 + int.from_bytes(unread[start : start + 4])) <= len(unread):
             xid, _, error = struct.unpack_from(">iqi", unread, start + 4)
             if xid != WATCH_EVENT_XID:
-                self.answers.append({"error": error})
+                self.answers.append({"error": error, "body": unread[start + 20 : end]})
             start = end
         self.unread = unread[start:]
 

@@ -17,16 +17,21 @@ def operations_of_the_product():
         cluster.start()
         document = json.loads(cluster.ask("/openapi.json", port="client")[1])
     for path, methods in document["paths"].items():
-        yield from (f"{method.upper()} {re.sub('{.*?}', '*', path)}" for method in methods)
+        for method, operation in methods.items():
+            # Calls that differ only in their query share an operation, whose text lists them.
+            calls = re.findall(r"^`(\w+ \S+=)`: ", operation.get("description", ""), re.MULTILINE)
+            yield from calls or [f"{method.upper()} {re.sub('{.*?}', '*', path)}"]
     frames = document["components"]["schemas"]["ClientFrame"]["discriminator"]["mapping"]
-    yield from (f"frame {op}" for op in frames)
+    # The schema is written by hand, so it could lack a frame that a node reads.
+    read = declared("API/ChatWire/Frames/ClientFrame+Coding.swift", r'operation\.equals\("(\w+)"')
+    yield from (f"frame {op}" for op in {*frames, *read})
     wire = "ControlPlane/ZooKeeperWire"
-    case = r"^    case (\w+) = "
+    case = r"^    case (\w+)"
     yield from (f"znode {name}" for name in declared(f"{wire}/Types/OperationCode.swift", case))
     yield from (f"word {name}" for name in declared(f"{wire}/Streams/FourLetterWord.swift", case))
     file = "API/AdminWire/Routes/AdminRoutes.swift"
     routes = declared(file, r'\(\s*\.(\w+),\s*"(/.*?)"')
-    assert len(routes) == len(declared(file, r"static let ")), "a route has another form"
+    assert len(routes) == len(declared(file, r"static (?:let|var) ")), "a route has another form"
     yield from (f"{method.upper()} {path}" for method, path in routes)
 
 
