@@ -1,5 +1,6 @@
 import Raft
 import Replication
+import Settings
 import Testing
 import Base
 
