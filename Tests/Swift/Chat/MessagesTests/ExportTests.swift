@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import MessageWire
+import Messages
 import Settings
 import Testing
 
