@@ -173,7 +173,12 @@ struct Rewind: Caller {
         try giveOutAndRevoke()
         try live(steps: 12)
         let lost = try remember()
-        leaveOnlyFirst(of: voters)
+        // A voter may have moved meanwhile, and the group must lose its present majority.
+        let present: [Int] = cluster.voters(of: group)?.map { Int($0.rawValue) - 1 } ?? voters
+        let others: [Int] =
+            voters.dropFirst().filter { present.contains($0) }
+            + present.filter { !voters.contains($0) }
+        leaveOnlyFirst(of: [voters[0]] + others.prefix(voters.count - 1))
         let began = cluster.now
         try recoverAllGroups()
         try startAll()
