@@ -171,6 +171,8 @@ struct DeliveryTests {
                 .postMessage(scene.chat), draft.encoded(), by: scene.persons[other], at: other)
         }
         try scene.post(5...5, at: other)
+        // The next leader must know that the last entry is committed, or it rightly counts first.
+        scene.cluster.pass(.milliseconds(300))
         if changesLeader { scene.cluster.kill(leader) }
         scene.cluster.nodes[home].isCutOff = false
         scene.cluster.pass(.seconds(5))
