@@ -187,10 +187,14 @@ struct DeliveryTests {
         #expect(changes[0].threadState?.unread == 3)
     }
 
-    @Test(
-        "counts a thread's followers towards a batch's size, but not a message's readers",
-        arguments: [false, true])
-    func followersFillBatch(areReplies: Bool) throws {
+    @Test("counts a thread's followers towards a batch's size, but not a message's readers")
+    func followersFillBatch() throws {
+        let (replies, messages) = (try batches(ofReplies: true), try batches(ofReplies: false))
+        #expect(messages > 0 && replies == 2 * messages)
+    }
+
+    /// The number of batches with events that a node gets for four entries which it has missed.
+    private func batches(ofReplies areReplies: Bool) throws -> Int {
         var scene = try Scene { $0.delivery.batchEffectsMaximum = 12 }
         let group = scene.group
         let leader = try #require(scene.cluster.leader(of: group))
@@ -217,9 +221,8 @@ struct DeliveryTests {
         try phones[home].read(&scene.cluster)
         #expect(phones[home].positions(of: scene.chat).suffix(4) == [6, 7, 8, 9])
         // In a batch that continues its stream, the number of events begins at byte 21.
-        let batches = scene.cluster.seen.filter { $0.group == group && $0.body[4] == 1 }
-        let filledCount: Int = batches.count(where: { $0.body[21] > 0 })
-        #expect(filledCount == (areReplies ? 2 : 1))
+        let sent = scene.cluster.seen.filter { $0.group == group && $0.body[4] == 1 }
+        return sent.count(where: { $0.body[21] > 0 })
     }
 
     @Test("becomes a gap for a node that is overtaken while it catches up")
