@@ -2,6 +2,7 @@ import Base
 import ChatWire
 import ClusterRequests
 import Gateway
+import MembershipWire
 import MessageWire
 import Testing
 
@@ -126,6 +127,9 @@ struct StreamWorld {
     /// Answers a question of the client's node, as of now.
     mutating func answer() throws {
         rigs[0].answerArchive(of: Self.user)
+        if rigs[0].asked.first?.question == .lookUp(.settings(of: Self.user, Self.chat)) {
+            return rigs[0].answer(.found(.settings(ChatSettings())))
+        }
         guard case .groupQuery(.updates(_, let since, _), _)? = rigs[0].asked.first?.question else {
             return
         }
