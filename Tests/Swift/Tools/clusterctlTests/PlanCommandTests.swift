@@ -255,7 +255,7 @@ struct PlanCommandTests {
             // 100,000 messages a second at 2 times 30 us, on half of each thread, fill 12 nodes
             // exactly. The overhead adds a machine with two.
             ("--users 1M --messages 8640 --peak 1 --years 0 --cores 4", "processors", 14),
-            ("--users 1M --online 80 --years 0", "connections", 8),
+            ("--users 1M --online 80 --years 0 --cores 4", "connections", 8),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
         let plan = try plan(
