@@ -129,7 +129,7 @@ class Outcomes(Checkout):
 
     def test_ci_passes_without_the_headers_of_c_libraries(self):
         (self.root / ".ci").mkdir()
-        for name in ["chaos", "../.ci/lint"]:
+        for name in ["chaos", "costs", "../.ci/lint"]:
             self.stand_in(name, "true")
         (self.root / "Tests/Checks/steps.sh").write_text("command_not_found_handle() { true; }")
         (self.root / "Tests/Nodes").mkdir()
