@@ -36,24 +36,28 @@ extension ChatState {
     ) -> [Int] {
         let (writers, time) = (thread.replies.writers, entries.end.time)
         var (concerned, writer) = ([Int](), 0)
+        let (first, before): (SequenceNumber, SequenceNumber) = (thread.first, beforeHead)
         for member in members.indices {
             let user = members[member].user
             while writer < writers.count, writers[writer] < user { writer += 1 }
             let hasWritten = writer < writers.count && writers[writer] == user
-            let (known, isOwn) = (members[member].thread(thread.first), user == reply.author)
-            let choice = isOwn ? nil : known.flatMap { members[member].threads[$0].choice }
+            let (known, isOwn) = (members[member].thread(first), user == reply.author)
+            var choice: Bool?
+            if let known, !isOwn { choice = members[member].threads.read(at: known) { $0.choice } }
             let follows = choice ?? (isOwn || hasWritten || kind == .direct)
             // For the first reply, `named` has the users whom the first message mentions by name.
             let isNamed = !follows && choice == nil && thread.named?.users.contains(user) == true
-            guard follows || isNamed || members[member].attends(to: reply) else { continue }
+            guard follows || isNamed || known != nil && members[member].attends(to: reply) else {
+                continue
+            }
             let index: Int =
                 known
                 ?? members[member].openThread(
-                    thread.first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
-            if follows { members[member].threads[index].follow(after: beforeHead, choice: choice) }
+                    first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
+            if follows { members[member].threads[index].follow(after: before, choice: choice) }
             if isNamed, let author = thread.named?.by {
                 members[member].threads[index].firstMention =
-                    MemberThread.FirstMention(author: author, followsAfter: beforeHead)
+                    MemberThread.FirstMention(author: author, followsAfter: before)
             }
             members[member].threads[index].record(reply, at: time, isOwn: isOwn)
             concerned.append(member)

@@ -23,9 +23,10 @@ extension ChatState {
             return announce(first, to: told, isAfterReading: false, under: rules, into: &effects)
         }
         let followers: [ChangedReplies.Follower] = told.map { member in
-            ChangedReplies.Follower(
-                user: members[member].user, read: members[member].read,
-                threadRead: members[member].read(in: first))
+            members.read(at: member) { state in
+                ChangedReplies.Follower(
+                    user: state.user, read: state.read, threadRead: state.read(in: first))
+            }
         }
         let change = ChangedReplies(
             chat: chat, thread: first, seq: head, index: changedAt, followers: followers)

@@ -50,6 +50,8 @@ extension ChatState {
             leaving.filter { $0.thread == nil }, leaving.filter { $0.thread != nil }
         )
         let whole = OlderMessages?(main, rules.expiry)
+        let threads: [LeavingReplies]? =
+            rules.has(.lateReplies) ? LeavingReplies.byThread(replies, rules.expiry) : nil
         for member in members.indices where members[member].unreadAfter < newest {
             let (user, read) = (members[member].user, members[member].read)
             // Both branches sum the messages first and then add the sums, so that they give the
@@ -59,7 +61,12 @@ extension ChatState {
                 main.allSatisfy { $0.seq > read && $0.author != user }
                 ? whole : OlderMessages?(main.filter(members[member].hasUnread), rules.expiry)
             if let unread { members[member].main.older.add(unread, rules.expiry) }
-            if !members[member].threads.isEmpty { members[member].addOlder(replies, rules.expiry) }
+            guard !members[member].threads.isEmpty else { continue }
+            if let threads {
+                members[member].addOlder(threads, rules.expiry)
+            } else {
+                members[member].addOlder(replies, rules.expiry)
+            }
         }
     }
 
@@ -123,7 +130,58 @@ extension ChatState {
     }
 }
 
+/// The replies of one thread that leave `RecentMessages` together. Most followers of a large thread
+/// have read none of them, so their sum is calculated once.
+private struct LeavingReplies {
+    let thread: SequenceNumber
+    /// Ascending, and never empty.
+    let replies: [RecentMessage]
+    let authors: Set<UserID>
+    let whole: OlderMessages?
+
+    /// In the order of the threads.
+    static func byThread(_ replies: [RecentMessage], _ expiry: Expiry) -> [LeavingReplies] {
+        var grouped: SortedMap<SequenceNumber, [RecentMessage]> = SortedMap()
+        for reply in replies {
+            if let thread = reply.thread { grouped[thread] = (grouped[thread] ?? []) + [reply] }
+        }
+        var all: [LeavingReplies] = []
+        for (thread, own) in grouped {
+            all.append(
+                LeavingReplies(
+                    thread: thread, replies: own, authors: Set(own.map(\.author)),
+                    whole: OlderMessages?(own, expiry)))
+        }
+        return all
+    }
+}
+
+extension MemberThread {
+    /// Adds those of the replies that `user` has not read to the thread's `OlderMessages`.
+    fileprivate mutating func addOlder(_ leaving: LeavingReplies, of user: UserID, _ expiry: Expiry)
+    {
+        let first: SequenceNumber = leaving.replies[0].seq
+        var unread: OlderMessages? = leaving.whole
+        if first <= position.read || !follows(first) || leaving.authors.contains(user) {
+            unread = nil
+            for reply in leaving.replies
+            where reply.seq > position.read && reply.author != user && includes(reply.seq) {
+                unread.add(reply, expiry)
+            }
+        }
+        if let unread { position.older.add(unread, expiry) }
+    }
+}
+
 extension MemberState {
+    fileprivate mutating func addOlder(_ batch: [LeavingReplies], _ expiry: Expiry) {
+        if isPlanted(.olderRepliesForgotten) { return }
+        for leaving in batch {
+            guard let index = thread(leaving.thread) else { continue }
+            threads[index].addOlder(leaving, of: user, expiry)
+        }
+    }
+
     /// Adds those of the messages that the member has not read to the member's `OlderMessages`.
     fileprivate mutating func addOlder(_ messages: [RecentMessage], _ expiry: Expiry) {
         for message in messages where hasUnread(message) {

@@ -14,7 +14,7 @@ extension MemberState {
     /// The member's read position in the thread with this first message.
     @inline(__always) func read(in first: SequenceNumber) -> SequenceNumber {
         guard let index = thread(first) else { return threadsRead }
-        return threads[index].position.read
+        return threads.read(at: index) { $0.position.read }
     }
 
     /// Nothing up to here is unread, in the main conversation or in any thread.
