@@ -261,6 +261,31 @@ struct ThreadPositionTests {
         #expect(try group.unread(for: 1) == 0)
     }
 
+    @Test(arguments: [ClusterFormat.seventh, .eighth], [false, true])
+    func `older replies count for followers who read none, read some or wrote some`(
+        format: ClusterFormat, isFlushed: Bool
+    ) throws {
+        var group = try TestGroup.counting(users: [1, 2, 3, 4], recentCount: 4)
+        group.rules.version = MachineRules.newestVersion(in: format)
+        group.machine.follow(group.rules)
+        try group.write(by: 1)
+        for user: UInt64 in 1...4 { try group.read(by: user) }
+        try group.setFollowing(true, of: 2, by: 3)
+        try group.write(by: 4, in: 2)
+        try group.write(3, by: 2, in: 2)
+        try group.write(by: 4, in: 2)
+        try group.read(through: 3, by: 1, in: .thread(2))
+        try group.read(through: 4, by: 3, in: .thread(2))
+        // A flush drops reply 3, so user 1 has read none of what is left of its batch.
+        try group.restart(isFlushed: isFlushed)
+        // Entries 2 to 5 leave the recent messages at entry 9, and 6 to 9 at entry 13.
+        try group.write(6, by: 2, in: 2)
+        var counts: [UInt32] = []
+        for user: UInt64 in 1...4 { counts.append(try group.unread(for: user)) }
+        #expect(counts == [10, 1, 9, 9])
+        #expect(try group.unread(for: 1, blocking: [2]) == 1)
+    }
+
     // MARK: Bounds
 
     @Test func `read threads go first, then the oldest unread one`() throws {
