@@ -76,8 +76,9 @@ extension Rewind {
 
     /// Waits until each group has a leader and its assigned voters, and no other node has its data.
     private mutating func awaitGroups(except lost: ReplicaGroupID?) throws(Violation) {
-        for _ in 0..<240 {
+        for step in 0..<240 {
             pass(nanoseconds: 500 * Nanoseconds.millisecond)
+            if step == 120 { removeLearnersOfForgottenMoves() }
             let isWhole = cluster.survey().groups.allSatisfy { group in
                 let holders = group.replicas.filter { !$0.members.isEmpty }
                 let voters = holders.filter { replica in
@@ -93,6 +94,23 @@ extension Rewind {
             if isWhole { return }
         }
         throw Violation("WorkCompletes", "groups do not become whole:" + cluster.unfinished)
+    }
+
+    /// A recovered coordination group may have lost a move that had begun. The move's learner then
+    /// looks like one that an operator has added, so it stays until an operator removes it.
+    private mutating func removeLearnersOfForgottenMoves() {
+        let groups: [GroupSummary] = cluster.survey().groups
+        guard groups.contains(where: { $0.kind == .coordination && $0.term.era != .first }) else {
+            return
+        }
+        for group in groups where group.kind != .coordination {
+            guard let leader = group.leader,
+                let learner = group.members.first(where: { $0.standing == .learner })
+            else { continue }
+            let change: GroupChange = GroupChange(.remove, learner.node)
+            cluster.sendAdminRequest(
+                AdminRoutes.changeGroup(group.group, change), to: Int(leader.rawValue) - 1)
+        }
     }
 
     /// Repeats the operator's command until the group has a leader again.
