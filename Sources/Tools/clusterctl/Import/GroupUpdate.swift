@@ -9,8 +9,8 @@ import HTTPWire
 /// `chat` is the chat in the export, whose first member is its owner. `stored` is the chat in
 /// Rookery.
 ///
-/// Its changes get the time of the entry before them, by which the next import tells them from
-/// people's.
+/// Each change that an import makes gets the time of the entry before it. By that time, the next
+/// import tells such changes from those that people have made.
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
