@@ -13,6 +13,7 @@ internal import MembershipWire
 //   log-in will get.
 // - A group chat has at most one owner, and a direct chat has two members.
 // - A deleted chat has no members and no external id.
+// - Only a deleted account has an unfinished deletion.
 // - No member is banned, and no admin or owner is silenced.
 // - The list and the count of pending changes agree with the outboxes of the chats.
 // - Queued cross-partition commands are in the order of their numbers.
@@ -29,6 +30,7 @@ extension MembershipMachine {
         invariant(consequences.isEmpty, "a command has left consequences behind")
         for place in 0..<users.count { checkAccount(at: place) }
         for place in chats.keptPlaces { checkChat(at: place) }
+        invariant(areDeletionsValid, "an unfinished deletion has no deleted account")
         checkOutbox()
         crossPartitionQueue.checkInvariants()
         nameIndex.checkInvariants(over: users)

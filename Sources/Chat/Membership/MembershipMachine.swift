@@ -63,6 +63,9 @@ public struct MembershipMachine: ReplicatedMachine {
     var accessOwners = LookupTable<UniqueKey>()
     var apps = AppState()
     var revocations = RevocationLog()
+    /// The deleted accounts that still have chats to leave or close, each with the chat at which
+    /// its next page begins.
+    public internal(set) var unfinishedDeletions: SortedMap<UserID, ChatID> = SortedMap()
     /// Milliseconds of log time since the first `AccountCommand`, with large jumps left out.
     /// Revocations expire by this clock, so that clocks which were far ahead for a while cannot end
     /// one early.
@@ -111,6 +114,7 @@ public struct MembershipMachine: ReplicatedMachine {
         self.init(group: group)
         var reader = ByteReader(bytes)
         let ids = try restoreDivision(from: &reader)
+        try restoreDeletions(from: &reader)
         restores = try Restores(atStartOf: &reader)
         if let ids { (restores.users, restores.chats) = ids }
         version = try reader.read(UInt8.self)
@@ -128,6 +132,7 @@ public struct MembershipMachine: ReplicatedMachine {
         names.reserve(min(Int(usersCount), reader.left / 32))
         for _ in 0..<usersCount { try restoreUser(from: &reader, isFirst: isFirst) }
         restoreRevocations()
+        try reader.expect(areDeletionsValid, "account of an unfinished deletion")
         let chatsCount = try reader.read(UInt32.self)
         for _ in 0..<chatsCount { try restoreChat(from: &reader) }
         try checkCreations(reader)
@@ -184,7 +189,7 @@ public struct MembershipMachine: ReplicatedMachine {
     }
 
     public var snapshot: any MachineSnapshot {
-        let state = restores.prefixing(currentSnapshot)
+        let state = prefixingDeletions(restores.prefixing(currentSnapshot))
         return isDivided ? DividedSnapshot(self, around: state) : state
     }
 

@@ -68,6 +68,8 @@ public enum MembershipBounds {
     public static let updatesMaximum = 256
     /// The most group chats from which one command removes a user whose account is being deleted.
     public static let groupsLeftMaximum = 64
+    /// The most chats of any kind that one such command leaves or closes.
+    public static let deletionPageChatsMaximum: Int = 1_000
     /// The most full profiles in one answer.
     public static let profilesMaximum = 100
     /// The most short profiles in one answer: of friends, or of the users in a page.

@@ -99,8 +99,9 @@ extension NodeInstance {
         return true
     }
 
-    /// Starts the purges that are due, the search for unused attachments (a sweep), and the repairs
-    /// between groups after a recovery. Call it about once a second.
+    /// Starts the purges that are due, the search for unused attachments (a sweep), a page of an
+    /// abandoned deletion, and the repairs between groups after a recovery. Call it about once a
+    /// second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.isFormatServed else { return }
         // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
@@ -111,6 +112,11 @@ extension NodeInstance {
         }
         carryOut(wanted, at: moment)
         moveRemovedHooks(at: moment)
+        if let command = abandonedDeletions.nextCommand(
+            in: replicas, requestTimeout: plan.settings.router.requestTimeout, at: moment.monotonic)
+        {
+            submit(.record(command), for: .unawaited, at: moment)
+        }
         // `chatReconciler` repairs the data on which two groups disagree after one has lost
         // entries.
         for (group, next) in chatReconciler.start(replicas, tables.forReconciler) {

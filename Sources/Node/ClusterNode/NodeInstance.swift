@@ -65,6 +65,7 @@ public struct NodeInstance: Sendable {
         BucketMaintenance())
     /// Repairs the differences between groups after one of them has lost entries.
     var chatReconciler = ChatReconciler()
+    var abandonedDeletions: AbandonedDeletions = AbandonedDeletions()
     /// Moves leaderships and replicas until each group has its assigned leader and voters.
     var reconciler: Boxed<GroupReconciler>
     /// Rebuilds a group that has lost every replica.

@@ -49,10 +49,9 @@ extension MembershipMachine {
                 }
                 guard holds(user) else { return .partition(.referred(Referral(id: user.rawValue))) }
             }
-            // Only an erasure also applies to a deleted account.
-            guard let index = change == .account(.erase) ? index(of: user) : living(user) else {
-                return .refused(.notFound)
-            }
+            var found: Int? = living(user)
+            if case .account(let plain) = change { found = self.index(of: user, for: plain) }
+            guard let index = found else { return .refused(.notFound) }
             return decide(for: index, into: &effects) {
                 $0.change(change, by: caller).map { .refused($0) } ?? .recorded
             }

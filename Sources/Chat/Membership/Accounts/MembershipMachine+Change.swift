@@ -15,9 +15,7 @@ extension MembershipMachine {
         if let other = command.change.friend {
             return change(command.change, of: command.user, with: other, into: &effects)
         }
-        guard let index = index(of: command.user),
-            !users[index].isDeleted || command.change == .erase
-        else {
+        guard let index = index(of: command.user, for: command.change) else {
             return .refused(.notFound)
         }
         switch command.change {
@@ -148,15 +146,20 @@ extension MembershipMachine {
 
     // MARK: Deletion
 
-    /// Deletes an account. Each command takes the user out of a limited number of group chats, and
-    /// returns `unfinished` while more remain. The last command empties the account. The name stays
-    /// taken, so that nobody else can be mistaken for this user.
+    /// Deletes an account. The first command empties it. Each command leaves or closes a page of
+    /// the user's chats, and returns `unfinished` while more remain. The name stays taken, so that
+    /// nobody else can be mistaken for this user.
+    ///
+    /// Without `Feature.manyChatsForBots` all chats are one page, and the account lives until it
+    /// has left the group chats that are stored here.
     private mutating func delete(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         let user = user(at: index)
+        let isPaged: Bool = format.has(.manyChatsForBots)
+        let page: Range<ChatID> = isPaged ? nextDeletionPage(of: index) : Self.everyChat
         var leftCount = 0
-        for chat in users[index].chats {
+        for chat in users[index].listedChats(in: page) {
             guard let place = self.index(of: chat), chats.read(at: place, { $0.kind == .group }),
                 let member = chats[place].memberIndex(of: user)
             else { continue }
@@ -164,9 +167,10 @@ extension MembershipMachine {
             _ = remove(at: member, from: place, as: .leave(user), by: user, into: &effects)
             leftCount += 1
         }
-        let directChats = Set(users[index].directsElsewhere.all.map(\.chat))
+        let directChats = Set(users[index].directsElsewhere.within(page).map(\.chat))
         // Leave the group chats that other membership groups store.
-        for chat in users[index].chats where !holds(chat) && !directChats.contains(chat) {
+        for chat in users[index].listedChats(in: page)
+        where !holds(chat) && !directChats.contains(chat) {
             enqueue(.leave(chat, by: user))
         }
         for other in users[index].friends.relations.keys {
@@ -180,15 +184,18 @@ extension MembershipMachine {
         eraseAccess(of: index, into: &effects)
         users[index].erase()
         nameIndex.update(index, in: users)
-        if format.has(.closedChatsOfDeletedAccounts), !wasDeleted {
-            closeDirectChats(of: index, into: &effects)
+        if format.has(.closedChatsOfDeletedAccounts), isPaged || !wasDeleted {
+            closeDirectChats(of: index, in: page, into: &effects)
         }
         let external = apps.externalUsers[user]
         if !external.isEmpty {
             enqueue(.release(UniqueKey(.externalUser, external), by: user.rawValue))
         }
         apps.forget(user)
-        return revoke(index, into: &effects)
+        let isLast: Bool = page.upperBound == Self.everyChat.upperBound
+        unfinishedDeletions[user] = isLast ? nil : page.upperBound
+        let reply: MembershipReply = revoke(index, into: &effects)
+        return isLast ? reply : .unfinished
     }
 
     /// Deletes the account, frees its name, and removes the copies of its messages from reports.
@@ -196,7 +203,7 @@ extension MembershipMachine {
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         let reply = delete(index, into: &effects)
-        guard users[index].isDeleted else { return reply }
+        guard reply != .unfinished else { return reply }
         let user = user(at: index)
         if let name = AccountName(users[index].name) {
             enqueue(.release(UniqueKey(name), by: user.rawValue))

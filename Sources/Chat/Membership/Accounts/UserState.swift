@@ -130,6 +130,11 @@ struct UserState: Sendable {
         position &+= 1
     }
 
+    /// The part of the chat list with these ids.
+    func listedChats(in ids: Range<ChatID>) -> ArraySlice<ChatID> {
+        chats[chats.lowerBound(of: ids.lowerBound)..<chats.lowerBound(of: ids.upperBound)]
+    }
+
     /// Whether the chat is in the user's chat list.
     func isListed(_ chat: ChatID) -> Bool {
         let index = chats.lowerBound(of: chat)

@@ -122,14 +122,15 @@ extension MembershipMachine {
         return chats[place].peer(of: user(at: index))
     }
 
-    /// The other users of a user's direct chats.
-    func partners(of index: Int) -> [UserID] {
+    /// The other users of a user's direct chats with these ids.
+    func partners(of index: Int, in ids: Range<ChatID> = MembershipMachine.everyChat) -> [UserID] {
         let user = user(at: index)
-        let here: [UserID] = users[index].boundedChats.compactMap { (chat: ChatID) -> UserID? in
-            guard let place = self.index(of: chat) else { return nil }
+        let account: UserState = users[index]
+        let here: [UserID] = account.listedChats(in: ids).compactMap { (chat: ChatID) -> UserID? in
+            guard !account.skips(chat), let place = self.index(of: chat) else { return nil }
             return chats.read(at: place) { $0.peer(of: user) }
         }
-        let elsewhere = users[index].directsElsewhere.all.filter { !users[index].skips($0.chat) }
+        let elsewhere = account.directsElsewhere.within(ids).filter { !account.skips($0.chat) }
         return here + elsewhere.map(\.peer)
     }
 

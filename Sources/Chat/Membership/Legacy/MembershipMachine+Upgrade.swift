@@ -16,7 +16,7 @@ extension MembershipMachine {
     /// upgrade.
     private mutating func closeDeleted(into effects: inout [MembershipEffect]) {
         for index in 0..<users.count where users[index].isDeleted {
-            closeDirectChats(of: index, into: &effects)
+            closeDirectChats(of: index, in: Self.everyChat, into: &effects)
         }
     }
 

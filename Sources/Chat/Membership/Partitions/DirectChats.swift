@@ -20,6 +20,11 @@ struct DirectChats: Sendable {
         }
     }
 
+    /// The chats with these ids, ascending by peer.
+    func within(_ ids: Range<ChatID>) -> [(peer: UserID, chat: ChatID)] {
+        all.filter { ids.contains($0.chat) }
+    }
+
     func peer(in chat: ChatID) -> UserID? { all.first { $0.chat == chat }?.peer }
 
     mutating func remove(_ chat: ChatID) {

@@ -38,6 +38,9 @@ extension MembershipMachine {
         let marked = Set((0..<users.count).filter { !marks(of: $0).isEmpty }.map(user(at:)))
         for index in 0..<users.count { pass(user: index, to: &next) }
         for index in 0..<chats.count { pass(chat: index, marked: marked, to: &next) }
+        for (user, chat) in unfinishedDeletions where range.contains(.inAccounts(user)) {
+            next.unfinishedDeletions[user] = chat
+        }
         next.restoreRevocations()
         return next
     }

@@ -74,7 +74,7 @@ struct Restores: Sendable {
     }
 }
 
-private struct PrefixedSnapshot: MachineSnapshot {
+struct PrefixedSnapshot: MachineSnapshot {
     let prefix: Bytes
     let state: any MachineSnapshot
 

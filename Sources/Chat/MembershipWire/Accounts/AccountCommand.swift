@@ -25,7 +25,7 @@ public struct AccountCommand: Hashable, Sendable {
         case setPassword(hash: Bytes, replacing: PasswordMark?, keeping: DeviceID?)
         case setDisabled(Bool)
         case editProfile(ProfileChange)
-        /// Deletes the account. One command takes the user out of only a limited number of group
+        /// Deletes the account. One command leaves or closes only a limited number of the user's
         /// chats, so the caller must send it again while the reply is `unfinished`.
         case delete
         /// Like `delete`, but also removes the name and the copies of the user's messages in

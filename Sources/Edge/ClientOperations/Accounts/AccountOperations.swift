@@ -162,8 +162,7 @@ struct EditProfile: Operation, ProvenOperation {
 }
 
 /// Deletes the caller's account. The command is sent again and again until the deletion is
-/// finished: each command takes the user out of some group chats, and the last one empties the
-/// account.
+/// finished: each command leaves or closes some of the user's chats.
 struct DeleteUser: Operation, ProvenOperation {
     static let endpoint = Endpoint(
         "DELETE /v1/users/me", .user, onBehalf: .needs(.users), audit: .forKeys)
