@@ -20,7 +20,7 @@ struct DeletionPageTests {
 
     @Test(.needsOptimizer)
     mutating func `each command closes one page, also after a restart`() throws {
-        try addChats(direct: 2 * Self.pageCount + 5, groups: 0)
+        try addChats(direct: 2 * Self.pageCount, groups: 5)
         var counts: [Int] = []
         var replies: [MembershipReply] = []
         for _ in 0..<4 {
@@ -33,7 +33,7 @@ struct DeletionPageTests {
         #expect(counts == [Self.pageCount, Self.pageCount, 5, 0])
         #expect(replies[0] == .unfinished && replies[1] == .unfinished)
         #expect(replies[2].revocation != nil && replies[3] == .refused(.notFound))
-        #expect(closedCount == 2 * Self.pageCount + 5)
+        #expect(closedCount == 2 * Self.pageCount)
     }
 
     @Test mutating func `the first page deletes the account, and only the last frees its name`()
@@ -81,9 +81,11 @@ struct DeletionPageTests {
         try cluster.decide(.account(AccountCommand(user, change)))
     }
 
+    /// The direct chats are chat requests, of which a user can have only 2,000.
     private mutating func addChats(direct directCount: Int, groups groupsCount: Int) throws {
         for partner in try cluster.register(1..<1 + directCount) {
-            try cluster.apply(.createDirect(actor: partner, other: user), at: 0)
+            let reply = try cluster.apply(.createDirect(actor: partner, other: user), at: 0)
+            if case .refused = reply { throw SplitRegistry.Unexpected(outcome: .reply(reply)) }
         }
         for _ in 0..<groupsCount {
             try cluster.apply(.createGroup(CreateGroup(actor: user, title: "", members: [])), at: 0)
