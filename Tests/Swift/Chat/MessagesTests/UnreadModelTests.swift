@@ -20,12 +20,13 @@ struct UnreadModelTests {
         var timerSeconds: UInt32 = 0
         var exactCount = 0
 
-        init(seed: UInt64, isFifthFormat: Bool) throws {
+        init(seed: UInt64, format: ClusterFormat) throws {
             plain = try TestGroup.counting(
                 recentCount: 2 + Int(seed % 3), positionsMaximum: seed % 2 == 0 ? 2 : 64)
             try plain.lengthenLists(of: [1, 2, 3])
-            if isFifthFormat { plain.beginFifthFormat() }
-            model.isFifthFormat = isFifthFormat
+            plain.rules.version = MachineRules.newestVersion(in: format)
+            plain.machine.follow(plain.rules)
+            model.isFifthFormat = format != .fourth
             (decoding, busy, random) = (plain, plain, SeededRandom(seed: seed))
         }
 
@@ -184,11 +185,11 @@ struct UnreadModelTests {
         }
     }
 
-    @Test(arguments: Workload.seeds(1...6), [false, true])
+    @Test(arguments: Workload.seeds(1...6), [ClusterFormat.fourth, .fifth, .eighth])
     func `are right, whatever a replica flushes, restores, decodes or keeps`(
-        seed: UInt64, isFifthFormat: Bool
+        seed: UInt64, format: ClusterFormat
     ) throws {
-        var story = try Story(seed: seed, isFifthFormat: isFifthFormat)
+        var story = try Story(seed: seed, format: format)
         for step in 0..<150 {
             try story.act()
             try story.check(step: step)
