@@ -12,6 +12,9 @@ public struct DeliverySettings: Sendable {
     public var silenceMaximum: Duration = .seconds(3)
     /// Effects in one batch.
     public var batchEffectsMaximum = 512
+    /// A batch also ends when the leader has looked up this many users for each of
+    /// `batchEffectsMaximum`, even if none of them is connected.
+    public static let lookupsPerEffect: Int = 64
     /// Unsent bytes to a subscriber's node at which its stream pauses. Effects that leave memory in
     /// the meantime become gaps.
     public var backlogBytesMaximum = 1 << 20

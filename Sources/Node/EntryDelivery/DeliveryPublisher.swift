@@ -233,16 +233,20 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     ) -> HashTable<NodeID, Bool>? {
         var concerned = HashTable<NodeID, Bool>()
         var eventsForAll: [Machine.Event] = []
+        var readers = ConnectedReaders()
+        // Records the nodes of each user that an effect asks about, and denies that the user is
+        // present. An event that results anyway is meant for all nodes.
+        func record(_ user: UserID) -> Bool {
+            for node in turn.connected.nodes(of: user) { concerned[node] = true }
+            return false
+        }
         for position in firstPosition(after: cursor)..<recent.count {
             guard recent[position].index <= applied else { break }
-            // The closure records the nodes of each user that the effect asks about, and denies
-            // that the user is present. An event that results anyway is meant for all nodes.
-            machine.addEvents(
-                of: recent[position].effect,
-                where: { user in
-                    for node in turn.connected.nodes(of: user) { concerned[node] = true }
-                    return false
-                }, to: &eventsForAll)
+            // A narrowed effect names nobody, so it has no event.
+            if Machine.narrowed(recent[position].effect, by: &readers, where: record) != nil {
+                continue
+            }
+            machine.addEvents(of: recent[position].effect, where: record, to: &eventsForAll)
             guard eventsForAll.isEmpty else { return nil }
         }
         return concerned
@@ -299,11 +303,12 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             let mayWait = !cut.isDue || turn.connected.isLarge && subscriber.sentThrough != nil
             batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && mayWait)
         }
+        // The next loop iteration continues a batch that has ended early, even an empty one.
+        let hasEndedEarly: Bool = subscriber.cursor < applied
+        if hasEndedEarly { subscriber.nextProgress = turn.now }
         guard !isEmpty || cut.isDue else { return nil }
         (subscriber.sentThrough, subscriber.awaitsAnswer) = (subscriber.cursor, false)
-        // The next loop iteration sends what did not fit.
-        subscriber.nextProgress =
-            subscriber.cursor < applied ? turn.now : turn.nextProgress
+        if !hasEndedEarly { subscriber.nextProgress = turn.nextProgress }
         return batch
     }
 
@@ -312,23 +317,41 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     ///
     /// After a reply, the leader counts the unread messages of each connected follower, which costs
     /// as much as an event. So each counts towards `batchEffectsMaximum`, and replies to many large
-    /// threads are spread over several iterations of the event loop.
+    /// threads are spread over several iterations of the event loop. Lookups of users have a limit
+    /// too, because they take time even if nobody is connected.
     private mutating func gather(
         _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
         _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
         var calculatedCount: Int = 0
+        var lookupsCount: Int = 0
+        var readers = ConnectedReaders()
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
             let step: Int = Machine.isCalculatedPerUser(recent[position].effect) ? 1 : 0
-            events.collect(&recent[position], from: machine) { user in
-                guard users[user] != nil else { return false }
-                calculatedCount += step
-                return true
+            let narrowed: Machine.Effect? = Machine.narrowed(recent[position].effect, by: &readers)
+            {
+                lookupsCount += 1
+                return users[$0] != nil
+            }
+            if let narrowed {
+                var effect = AppliedEffect<Machine.Effect>(index: index, effect: narrowed)
+                events.collect(&effect, from: machine) { _ in
+                    calculatedCount += step
+                    return true
+                }
+            } else {
+                events.collect(&recent[position], from: machine) { user in
+                    lookupsCount += 1
+                    guard users[user] != nil else { return false }
+                    calculatedCount += step
+                    return true
+                }
             }
             let isFull =
                 events.count + calculatedCount >= settings.batchEffectsMaximum
+                || lookupsCount / DeliverySettings.lookupsPerEffect >= settings.batchEffectsMaximum
                 || events.bytes >= Self.batchBytesMaximum
             if isFull, position + 1 == recent.count || recent[position + 1].index > index {
                 return events.end(through: index)

@@ -24,6 +24,12 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// then have an event for each user for whom its `isHere` has returned true.
     static func isCalculatedPerUser(_ effect: Effect) -> Bool
 
+    /// The effect with only those users for whom `isHere` holds; nil if `readers` cannot save any
+    /// lookups for it.
+    static func narrowed(
+        _ effect: Effect, by readers: inout ConnectedReaders, where isHere: (UserID) -> Bool
+    ) -> Effect?
+
     /// Adds the effect's events for one node. `isHere` says whether a user is connected to that
     /// node.
     func addEvents(of effect: Effect, where isHere: (UserID) -> Bool, to events: inout [Event])
@@ -76,6 +82,12 @@ extension MessageMachine: StreamedMachine {
     package static func isCalculatedPerUser(_ effect: AppliedChange) -> Bool {
         if case .repliesChanged = effect { true } else { false }
     }
+
+    package static func narrowed(
+        _ effect: AppliedChange, by readers: inout ConnectedReaders, where isHere: (UserID) -> Bool
+    ) -> AppliedChange? {
+        readers.narrowed(effect, where: isHere)
+    }
 }
 extension MembershipMachine: StreamedMachine {
     package var forgottenThrough: LogIndex { .zero }
@@ -84,6 +96,13 @@ extension MembershipMachine: StreamedMachine {
     package static func isDeferrable(_ effect: MembershipEffect) -> Bool { false }
     package static func weight(of effect: MembershipEffect) -> Int { 1 }
     package static func isCalculatedPerUser(_ effect: MembershipEffect) -> Bool { false }
+
+    package static func narrowed(
+        _ effect: MembershipEffect, by readers: inout ConnectedReaders,
+        where isHere: (UserID) -> Bool
+    ) -> MembershipEffect? {
+        nil
+    }
 
     package func addEvents(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool,

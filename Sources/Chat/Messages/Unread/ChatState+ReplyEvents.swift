@@ -47,10 +47,8 @@ extension ChatState {
         var current = ThreadUpdate(
             chat: chat, thread: change.thread, isAfterReading: false, members: [])
         var late = current
-        var member: Int = 0
         for follower in change.followers {
-            while member < members.count, members[member].user < follower.user { member += 1 }
-            guard member < members.count, members[member].user == follower.user else { continue }
+            guard let member = memberIndex(of: follower.user) else { continue }
             // A later reply brings its own frame, so a burst of replies is counted once.
             if laterReplies.contains(where: { members[member].isTold(of: $0) }) { continue }
             // This check comes last, because each user who passes it counts towards a batch's size.

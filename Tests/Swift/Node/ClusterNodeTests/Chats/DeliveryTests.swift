@@ -225,6 +225,31 @@ struct DeliveryTests {
         return sent.count(where: { $0.body[21] > 0 })
     }
 
+    @Test("continues at once after a batch that lookups have ended without an event")
+    func lookupsFillBatch() throws {
+        let (small, large) = (try emptyBatches(ofSize: 1), try emptyBatches(ofSize: 512))
+        #expect(small > large)
+    }
+
+    /// The number of batches that go to nodes without readers soon after a burst of messages.
+    private func emptyBatches(ofSize size: Int) throws -> Int {
+        var scene = try Scene { $0.delivery.batchEffectsMaximum = size }
+        let group = scene.group
+        let leader = try #require(scene.cluster.leader(of: group))
+        var sender = try Phone(scene.persons[leader], at: leader, in: &scene.cluster)
+        scene.cluster.pass(.milliseconds(300))
+        scene.cluster.watched = [.delivery]
+        // Each has three readers, so together they need more than the 64 lookups of one effect.
+        for number: UInt64 in 1...30 {
+            let draft = try MessageDraft(decoding: scene.cluster.draft(number, "\(number)"))
+            sender.say(
+                .send(SendFrame(id: .number(Int64(number)), chat: scene.chat, draft: draft)),
+                in: &scene.cluster)
+        }
+        scene.cluster.pass(.milliseconds(300))
+        return scene.cluster.seen.count(where: { $0.group == group })
+    }
+
     @Test("becomes a gap for a node that is overtaken while it catches up")
     func gapWhileCatchingUp() throws {
         var scene = try Scene {
