@@ -68,6 +68,20 @@ extension ChatState {
         return outcome
     }
 
+    /// Whether the work for the post may grow with the number of members. The last message of a
+    /// batch of `recent` changes the state of all of them.
+    func mayVisitAllMembers(for post: Post, under rules: MessageRules) -> Bool {
+        if let amendment = post.extras?.amendment {
+            switch amendment.action {
+            case .edit, .delete: return true
+            case .react, .pin: return false
+            }
+        }
+        let missingCount: Int =
+            recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2
+        return post.extras?.thread != nil || post.body.mentionsAll || missingCount <= 1
+    }
+
     /// Records the newest message for unread counts and mentions. If it is a reply in a thread,
     /// this returns the indexes in `members` of its sender and of the members to whom it is
     /// relevant.

@@ -155,6 +155,8 @@ public struct MessageMachine: ReplicatedMachine {
         return outcome
     }
 
+    public var visitsCount: Int { chats.visitsCount }
+
     public static var followsTimelines: Bool { true }
 
     public mutating func follow(_ rules: MachineRules) {
@@ -444,6 +446,9 @@ public struct MessageMachine: ReplicatedMachine {
         guard let slot = openUndeletedSlot(of: post.chat, in: partition) else {
             return .refused(.notFound)
         }
+        if chats.open[partition].chats[slot].mayVisitAllMembers(for: post, under: rules) {
+            chats.recordVisit(partition, slot)
+        }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, knowing: findings, into: &effects)
@@ -502,6 +507,7 @@ public struct MessageMachine: ReplicatedMachine {
         guard let slot = chats.openSlot(of: change.chat, in: partition) else {
             return create(change, in: partition, into: &effects)
         }
+        chats.recordVisit(partition, slot)
         var change = change
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         if rules.has(.endedMemberships) {
@@ -553,6 +559,7 @@ public struct MessageMachine: ReplicatedMachine {
         let reply = chat.change(change, at: applied, under: rules, into: &effects)
         if rules.has(.threadReadPositions) { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)
+        chats.recordVisit(partition, slot)
         updateLists(change, in: partition, slot)
         totals.chats += 1
         recordGrowth(from: 0, partition, slot)
@@ -576,6 +583,7 @@ public struct MessageMachine: ReplicatedMachine {
         guard let slot = chats.openSlot(of: following.chat, in: partition) else {
             return .refused(.notFound)
         }
+        chats.recordVisit(partition, slot)
         do throws(MessageRefusal) {
             try chats.open[partition].chats[slot].choose(
                 following, at: applied.index, under: rules, knowing: findings, into: &effects)

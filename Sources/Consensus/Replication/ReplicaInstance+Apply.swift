@@ -33,7 +33,7 @@ extension ReplicaInstance {
             let envelope = ReplicaEnvelope.encode(
                 message, from: raft.identity.replica, to: member.replica, in: &arena)
             directives.append(.send(envelope, to: member))
-        case .apply(let entries): apply(entries, into: &directives)
+        case .apply(let entries): apply(entries, at: now, into: &directives)
         case .readReady(let batches, let index): reads.confirm(batches, at: index)
         case .readRefused(let batches): refuse(batches, into: &directives)
         case .sendSnapshot(let member):
@@ -50,12 +50,23 @@ extension ReplicaInstance {
         directives.append(.awaitDurability(.write(write.token)))
     }
 
+    /// Whether further entries must wait for the next turn. A short entry can be much work: a reply
+    /// in a thread visits all members of its chat. The limit holds for all batches together, since
+    /// several appends may arrive in one turn. The getter is `mutating` only so that the compiler
+    /// does not copy the replica.
+    private var hasAppliedEnough: Bool {
+        mutating get {
+            appliedWorkCount / RaftSettings.visitsPerEntry >= settings.raft.applyEntriesMaximum
+        }
+    }
+
     private mutating func apply(
-        _ entries: [LogEntry], into directives: inout [ReplicaDirective]
+        _ entries: [LogEntry], at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         var (position, afterEnd) = (presentPosition(), resultOfEnd())
         defer { CrashNote.clear() }
         for entry in entries {
+            guard !hasAppliedEnough else { return raft.postponeApplying(after: applied, at: now) }
             let index = entry.index
             CrashNote.applying(index, of: group)
             invariant(index == applied.next, "\(group) applies \(index) after \(applied)")
@@ -68,6 +79,7 @@ extension ReplicaInstance {
             }
             let lastFlush = machine.lastFlush.number
             let effectsCount = effects.count
+            let visitsCount: Int = machine.visitsCount
             let reply: Machine.Reply? =
                 if entry.kind == .command, case nil = afterEnd {
                     apply(command: entry.payload, at: index, &position)
@@ -79,7 +91,9 @@ extension ReplicaInstance {
             snapshots.bytesSince += entry.payload.count
             // Count an entry once for each effect, because a short entry can be much work to
             // replay. For example, a new chat changes the account of each member.
-            snapshots.entriesSince += max(1, effects.count - effectsCount)
+            let weight: Int = max(1, effects.count - effectsCount)
+            snapshots.entriesSince += weight
+            appliedWorkCount += machine.visitsCount - visitsCount + weight - 1
             while let waiting = pending.removeFirst(decidedAt: index, entry.term) {
                 let isOurs = waiting.index == index && waiting.term == entry.term
                 if isOurs, !waiting.needsReply { continue }

@@ -25,6 +25,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var effects: [Machine.Effect] = []
     /// For each of `effects`, the index of the entry that caused it.
     var effectIndexes: [LogIndex] = []
+    /// The work of the entries that were applied since the last `timeDidAdvance`: the records that
+    /// they have visited in bulk, and their effects beyond the first.
+    var appliedWorkCount: Int = 0
 
     /// The version and limits that `apply` follows, from the last entry that changed them or from
     /// the snapshot; nil before the first such entry.
@@ -325,6 +328,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     mutating func timeDidAdvance(
         to now: Instant, into directives: inout [ReplicaDirective]
     ) {
+        appliedWorkCount = 0
         if deferralEnd <= now { isDeferring = false }
         if readDeferralEnd <= now { isDeferringReads = false }
         giveUpLateTransfers(at: now, into: &directives)

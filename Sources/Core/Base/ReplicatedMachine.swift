@@ -19,6 +19,10 @@ public protocol ReplicatedMachine: Sendable {
         _ command: Bytes, at position: AppliedPosition, into effects: inout [Effect]
     ) -> Reply
 
+    /// A running count of the records that commands have visited in bulk, such as all members of a
+    /// chat. The replica ends its turn when this has grown by much. It is not part of the state.
+    var visitsCount: Int { get }
+
     /// These rules are in force from now on, also for queries. Called for each change, and after
     /// the state was read from a snapshot, because the bytes of the state do not contain the rules.
     mutating func follow(_ rules: MachineRules)
@@ -119,6 +123,7 @@ extension ReplicatedMachine {
     /// Most state machines need the rules only in `apply`, which gets them in its position.
     public mutating func follow(_ rules: MachineRules) {}
 
+    public var visitsCount: Int { 0 }
     public static var followsTimelines: Bool { false }
     public mutating func skipNumbers(before position: AppliedPosition) {}
     public mutating func setQueryTime(_ time: WallTime) {}

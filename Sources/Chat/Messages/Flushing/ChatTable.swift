@@ -51,6 +51,8 @@ struct ChatTable: Sendable {
     private(set) var rowBytes = 0
     /// Roughly the memory of the open chats, without their entries.
     private(set) var openChatsBytes = 0
+    /// The members that commands have visited in bulk. It is not replicated state.
+    private(set) var visitsCount: Int = 0
 
     init() {}
 
@@ -87,7 +89,14 @@ struct ChatTable: Sendable {
 
     private mutating func reopen(_ chat: ChatID, in partition: Int) -> Int? {
         guard let state = reopened(chat, in: partition) else { return nil }
+        visitsCount += state.members.count
         return insert(state, in: partition)
+    }
+
+    /// Records that a command visits all members of an open chat.
+    mutating func recordVisit(_ partition: Int, _ slot: Int) {
+        let count: Int = open[partition].chats[slot].members.count
+        visitsCount += count
     }
 
     private func reopened(_ chat: ChatID, in partition: Int) -> ChatState? {

@@ -285,4 +285,13 @@ extension RaftInstance {
         directives.append(.apply(entries))
         if appliedIndex < commitIndex { appliesSince = now }
     }
+
+    /// Takes back the entries after `index` that `apply` has emitted, because the caller has no
+    /// time for them in this turn. The next `timeDidAdvance` emits them again.
+    public mutating func postponeApplying(after index: LogIndex, at now: Instant) {
+        invariant(index >= log.base.index, "postponed after \(index), dropped \(log.base.index)")
+        invariant(index <= appliedIndex, "postponed after \(index), applied \(appliedIndex)")
+        appliedIndex = index
+        if appliedIndex < commitIndex { appliesSince = now }
+    }
 }

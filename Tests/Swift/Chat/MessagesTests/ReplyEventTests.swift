@@ -56,6 +56,19 @@ struct ReplyEventTests {
         #expect(now == before && now.count >= 3)
     }
 
+    @Test func `a reply counts as a visit to all members, but a plain message does not`() throws {
+        var group = try begun()
+        let before = group.machine.visitsCount
+        try group.write(by: 2)
+        #expect(group.machine.visitsCount == before)
+        try group.write(4, by: 2, in: 2)
+        #expect(group.machine.visitsCount == before + 4 * 3)
+        // Opening a flushed chat copies or unpacks its members.
+        group.flush()
+        try group.write(by: 2)
+        #expect(group.machine.visitsCount == before + 5 * 3)
+    }
+
     @Test func `a burst of replies is counted once`() throws {
         var group = try begun()
         try group.write(4, by: 2, in: 2)

@@ -13,6 +13,7 @@ struct Ledger: ReplicatedMachine {
     static let followsTimelines = true
 
     private(set) var lines: [Line] = []
+    private(set) var visitsCount = 0
 
     init(group: ReplicaGroupID) {}
 
@@ -25,6 +26,7 @@ struct Ledger: ReplicatedMachine {
                 index: position.index, time: position.time, text: text,
                 textScalarsMaximum: position.rules.limits.textScalarsMaximum))
         if text != "quiet" { effects.append(text) }
+        if text == "heavy" { visitsCount += 3_000 }
         if text == "thrice" { effects += [text, text] }
         return Bytes("\(lines.count) \(text)")
     }

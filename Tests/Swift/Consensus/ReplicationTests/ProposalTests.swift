@@ -7,6 +7,29 @@ import Base
 
 @Suite("A command")
 struct ProposalTests {
+    @Test(arguments: [1, 20])
+    func waitsForTheNextTurnAfterMuchWork(batchSize: Int) throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        for _ in 0..<20 / batchSize {
+            for _ in 0..<batchSize { _ = cluster.propose("heavy", at: 0) }
+            cluster.endTurn(0)
+            cluster.settle()
+        }
+        for index in 0..<3 {
+            for count in [6, 12, 18] {
+                #expect(cluster.texts(index).count == count)
+                let deadline = try #require(cluster.members[index].replica.nextDeadline)
+                #expect(deadline <= cluster.now)
+                cluster.tell(index, .timeAdvanced)
+            }
+            #expect(cluster.texts(index).count == 20)
+        }
+        #expect(cluster.times(1) == cluster.times(0))
+        let replies = cluster.takeReplies(0)
+        #expect(replies.count == 20)
+    }
+
     @Test func isFollowedByAHeartbeatAtTheLeadersDeadline() throws {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)
