@@ -69,7 +69,9 @@ extension ChatState {
     }
 
     /// Whether the work for the post may grow with the number of members. The last message of a
-    /// batch of `recent` changes the state of all of them.
+    /// batch of `recent` changes the state of all of them. Inlined, because a call would copy the
+    /// chat for each message.
+    @inline(__always)
     func mayVisitAllMembers(for post: Post, under rules: MessageRules) -> Bool {
         if let amendment = post.extras?.amendment {
             switch amendment.action {

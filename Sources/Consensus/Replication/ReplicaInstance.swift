@@ -26,7 +26,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// For each of `effects`, the index of the entry that caused it.
     var effectIndexes: [LogIndex] = []
     /// The work of the entries that were applied since the last `timeDidAdvance`: the records that
-    /// they have visited in bulk, and their effects beyond the first.
+    /// they have visited in bulk, and their effects beyond the first. The count may span many
+    /// turns. A replica with little work then postpones entries needlessly, but seldom and briefly.
     var appliedWorkCount: Int = 0
 
     /// The version and limits that `apply` follows, from the last entry that changed them or from

@@ -5,7 +5,8 @@ import MessageWire
 ///
 /// Each entry's effect lists all members of its chat. For 48 replies in a chat of 3,000 members,
 /// that would be 144,000 lookups for each node. The list seldom changes between entries, so its
-/// users are looked up once.
+/// users are looked up once. A value must not outlive its batch, because users connect and
+/// disconnect between batches.
 package struct ConnectedReaders: Sendable {
     private struct Found: Sendable {
         /// The chat's last entry so far, and its readers.

@@ -242,7 +242,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         }
         for position in firstPosition(after: cursor)..<recent.count {
             guard recent[position].index <= applied else { break }
-            // A narrowed effect names nobody, so it has no event.
+            // `record` denies every user, so the narrowed effect is empty and has no event.
             if Machine.narrowed(recent[position].effect, by: &readers, where: record) != nil {
                 continue
             }
@@ -326,16 +326,16 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var calculatedCount: Int = 0
         var lookupsCount: Int = 0
         var readers = ConnectedReaders()
+        func isHere(_ user: UserID) -> Bool {
+            lookupsCount += 1
+            return users[user] != nil
+        }
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
             let step: Int = Machine.isCalculatedPerUser(recent[position].effect) ? 1 : 0
-            let narrowed: Machine.Effect? = Machine.narrowed(recent[position].effect, by: &readers)
+            if let narrowed = Machine.narrowed(recent[position].effect, by: &readers, where: isHere)
             {
-                lookupsCount += 1
-                return users[$0] != nil
-            }
-            if let narrowed {
                 var effect = AppliedEffect<Machine.Effect>(index: index, effect: narrowed)
                 events.collect(&effect, from: machine) { _ in
                     calculatedCount += step
@@ -343,8 +343,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
                 }
             } else {
                 events.collect(&recent[position], from: machine) { user in
-                    lookupsCount += 1
-                    guard users[user] != nil else { return false }
+                    guard isHere(user) else { return false }
                     calculatedCount += step
                     return true
                 }

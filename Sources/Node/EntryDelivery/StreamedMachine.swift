@@ -25,7 +25,8 @@ package protocol StreamedMachine: ReplicatedMachine {
     static func isCalculatedPerUser(_ effect: Effect) -> Bool
 
     /// The effect with only those users for whom `isHere` holds; nil if `readers` cannot save any
-    /// lookups for it.
+    /// lookups for it. `addEvents` must ask only about users whom the result names, because the
+    /// caller then answers that each user is connected.
     static func narrowed(
         _ effect: Effect, by readers: inout ConnectedReaders, where isHere: (UserID) -> Bool
     ) -> Effect?
