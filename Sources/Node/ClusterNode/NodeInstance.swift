@@ -43,6 +43,7 @@ public struct NodeInstance: Sendable {
     // Replicated state.
     var replicas: ReplicaSet
     var router: RequestRouter<RequestPurpose>
+    var localReads: Boxed<LocalReads<MessageRead>> = Boxed(LocalReads())
     var tables: ClusterTables
 
     // Work across groups and nodes.
@@ -277,6 +278,7 @@ public struct NodeInstance: Sendable {
         while let piece = replicas.nextPiece(at: moment.monotonic) {
             drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
         }
+        askForReadIndexes(at: moment)
         if replicas.hasDirectives || router.hasDirectives {
             dispatch(at: moment, into: &directives)
         }
@@ -343,6 +345,7 @@ public struct NodeInstance: Sendable {
         consider("replicas", isReady ? replicas.nextDeadline : nil)
         consider("snapshots", replicas.nextPieceDeadline)
         consider("router", router.nextDeadline)
+        if localReads.read({ $0.hasCollected }) { consider("reads", Instant(nanoseconds: 0)) }
         consider("gateway", gateway.read { $0.nextDeadline })
         // Without a replica of the tree, these components have no deadlines.
         if isReady, replicas.hasTree {
