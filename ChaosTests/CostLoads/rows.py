@@ -40,7 +40,7 @@ ACCOUNTS = [
     Row("POST /v1/users", "accounts", {"name": "{name}"} | PROOF, by="nobody"),
     Row("POST /v1/users", "accounts", {"external": "{name}"}, by="app", variant="external"),
     Row("POST /v1/users", "", {"name": "{name}", "display_name": "{text}"} | PROOF, by="nobody",
-        status=b"400", linear="letters", job="reads the body", variant="too long",
+        status=b"400", scanned="letters", job="reads the body", variant="too long",
         sample="letters"),
     Row("PUT /v1/passwords", USER, {"name": "{me.name}", "code": "{reset_code}"} | PROOF,
         by="nobody", **DEVICES),

@@ -190,10 +190,20 @@ extension RequestBody {
     /// A body can have a string that begins with `ext:` only if it contains one of these: that
     /// text, or the JSON escape of one of its characters. Searching for any `\u` would be simpler,
     /// but many bodies have one, and would be parsed twice.
-    private static let signsOfReference = [
-        #""ext:"#, #"\u0065"#, #"\u007"#, #"\u003a"#, #"\u003A"#,
-    ]
-    .map { Array($0.utf8) }
+    private static func hasSignOfReference(in text: UnsafeRawBufferPointer, at place: Int) -> Bool {
+        @inline(__always)
+        func has(_ sign: StaticString) -> Bool {
+            let count: Int = sign.utf8CodeUnitCount
+            guard place + count <= text.count else { return false }
+            for index in 0..<count where text[place + index] != sign.utf8Start[index] {
+                return false
+            }
+            return true
+        }
+        // Some encoders escape each letter outside ASCII, so an escape must be ruled out cheaply.
+        guard has(#"\u00"#) else { return has(#""ext:"#) }
+        return has(#"\u0065"#) || has(#"\u007"#) || has(#"\u003a"#) || has(#"\u003A"#)
+    }
 
     /// The parsed body if one of its strings may be an `ext:ID`. Other bodies are not parsed here.
     fileprivate var objectWithReferences: JSONObject? {
@@ -201,7 +211,7 @@ extension RequestBody {
         let hasReference = bytes.withUnsafeBytes { text in
             text.indices.contains { place in
                 (text[place] == UInt8(ascii: "\"") || text[place] == UInt8(ascii: "\\"))
-                    && Self.signsOfReference.contains { text[place...].starts(with: $0) }
+                    && Self.hasSignOfReference(in: text, at: place)
             }
         }
         guard hasReference else { return nil }
