@@ -23,8 +23,7 @@ ENTRY: JSON = {
     "job": "finds the connected members",
 }
 DEVICES: JSON = {"linear": "devices", "job": "compares the push tokens of 32 at most"}
-# These calls need only a part of that answer.
-SETTINGS: JSON = {"linear": "archived contacts", "job": "asks for all the user's chat settings"}
+PARTITIONS: JSON = {"scanned": "chats archived contacts", "job": "lists the chats' partitions"}
 
 
 def frame(**fields: object) -> dict[str, object]:
@@ -194,7 +193,8 @@ FRAMES = [
     Row("frame pin", HISTORY, frame(seq="{seq}", on=True), **ENTRY),
     Row("frame delete", HISTORY, frame(seq="{seq}"), linear="members listeners",
         job="looks for mentions of each"),
-    Row("frame send", "", frame(**TEXT), variant="with an archive", **SETTINGS),
+    Row("frame send", "", frame(**TEXT), variant="with an archive", linear="archived contacts",
+        job="learns which chats to watch, once for a session without a chat list"),
     Row("frame get", "members messages replies", {"id": 1, "chat": "{chat}"}),
     Row("frame sync", "accounts archived members", {"id": 1, "cursor": "{cursor}"},
         sample="archived", scanned="chats contacts",
@@ -301,9 +301,9 @@ ADMINISTRATION = [
     Row(f"GET {ADMIN}/accounts", "accounts"),
     Row(f"GET {ADMIN}/accounts?search={{me.name}}", linear="accounts",
         job="compares names, up to a limit for a page"),
-    Row(f"GET {ADMIN}/users?name={{me.name}}", USER, **SETTINGS),
+    Row(f"GET {ADMIN}/users?name={{me.name}}", "accounts", **PARTITIONS),
     Row(f"POST {ADMIN}/users", "accounts", {"name": "{name}", "hash": HASH}),
-    Row(f"GET {MY}", USER, **SETTINGS),
+    Row(f"GET {MY}", "accounts", **PARTITIONS),
     Row(f"GET {MY}/devices", "accounts", linear="devices", job="lists them"),
     Row(f"GET {MY}/logins", "accounts", linear="devices", job="lists them"),
     Row(f"GET {MY}/identities", "accounts devices"),

@@ -126,6 +126,10 @@ extension MembershipMachine {
         var list = users[index].chatList(with: updates(of: index, since: since), at: applied.time)
         list.timeline = timelines.cursorID(after: seen, at: applied.index)
         list.lastRecovery = restores.lastRecovery
+        guard known != KnownSettings.unwanted else {
+            (list.settings, list.values) = ([], [])
+            return .chatList(list)
+        }
         list.blocked = users[index].friends.blocked
         if let known, isUnchanged(index, since: known.position),
             users[index].requestsCount == Int(known.requestsCount)

@@ -6,6 +6,10 @@ public import Base
 /// Each change of the settings stores an update in the account, with one exception: a user can
 /// accept a chat request by writing or reading in the chat. That lowers the number of requests.
 public struct KnownSettings: Hashable, Sendable, ByteCodable {
+    /// For a caller that needs neither the settings nor the blocks. It names no real state.
+    public static let unwanted: KnownSettings = KnownSettings(
+        at: TimelinePosition(LogIndex(.max), of: TimelineID.unnamed), requestsCount: UInt32.max)
+
     /// Where the membership group read the settings.
     public let position: TimelinePosition
     /// How many of them had a chat request.
