@@ -87,6 +87,9 @@ ACCOUNTS = [
     Row("GET /v1/push", "accounts"),
     Row("GET /v1/gateway", "accounts sockets groups"),
 ]
+# Only the scene of `archived` has push tokens, and so a badge. The chat list fills the cache.
+BADGE: JSON = {"after": (Row("GET /v1/chats?limit=50"),), "linear": "archived contacts",
+    "job": "tells the message groups which chats the badge leaves out"}
 CONTACTS = [
     Row("GET /v1/friends", "accounts chats sockets", linear="contacts", job="lists them"),
     Row("POST /v1/friends", ACCOUNT, {"user": "{stranger.id}"}),
@@ -95,9 +98,8 @@ CONTACTS = [
     Row("POST /v1/friends/{asker.id}/decline", ACCOUNT),
     Row("DELETE /v1/friends/{friend.id}", ACCOUNT),
     Row("GET /v1/blocks", "accounts chats", linear="contacts", job="lists them"),
-    Row("PUT /v1/blocks/{peer.id}", "accounts", linear="chats archived", job="corrects the badge"),
-    Row("DELETE /v1/blocks/{blocked.id}", "accounts", linear="chats archived",
-        job="corrects the badge"),
+    Row("PUT /v1/blocks/{peer.id}", USER, **BADGE),
+    Row("DELETE /v1/blocks/{blocked.id}", USER, **BADGE),
     Row("POST /v1/reports", "accounts members messages",
         {"chat": "{chat}", "seq": "{seq}", "reason": "spam"}, by="peer"),
     Row("DELETE /v1/requests/{stranger.id}", ACCOUNT,

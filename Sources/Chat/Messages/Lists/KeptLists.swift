@@ -13,7 +13,7 @@ internal import Settings
 struct KeptLists: Sendable {
     /// What a list depends on besides its chats. An erasure or a new retention drops all lists.
     struct Basis: Sendable {
-        fileprivate let blocked: [UserID]
+        fileprivate var blocked: [UserID]
         /// The number of the flush that began the last purge of expired messages.
         private let horizon: UInt64?
         /// The time of the query; zero while nothing can expire.
@@ -55,7 +55,7 @@ struct KeptLists: Sendable {
         fileprivate var isUsed = false
 
         fileprivate var bytesEstimate: Int {
-            var bytes: Int = 640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
+            var bytes: Int = 640 + 8 * basis.blocked.count + 184 * list.lines.count + rowBytes
             if let shown: ShownChats = list.shown?.chats {
                 bytes += 8 * shown.counted.except.count + 24 * shown.counted.archived.count
                 bytes += 16 * shown.cleared.count
@@ -128,8 +128,30 @@ struct KeptLists: Sendable {
     /// The chats whose lines `refresh` needs; nil if it needs all of the user's chats. It drops a
     /// list that is no longer valid.
     mutating func outdatedChats(of user: UserID, on basis: Basis) -> [ChatID]? {
+        recordBlocks(basis.blocked, of: user)
         if lists[user]?.holds(on: basis) == false { forgetList(of: user) }
         return lists[user]?.changed.sortedKeys()
+    }
+
+    /// If the user's blocks have changed, marks the chats whose lines may depend on the difference.
+    /// All rows are dropped, because they also show messages that are read.
+    private mutating func recordBlocks(_ blocked: [UserID], of user: UserID) {
+        guard let before: [UserID] = lists[user]?.basis.blocked, before != blocked else { return }
+        let (old, new) = (HiddenMessages(from: before), HiddenMessages(from: blocked))
+        let added: [UserID] = blocked.filter { !old.isBlocked($0) }
+        let senders: [UserID] = added + before.filter { !new.isBlocked($0) }
+        var affected: [ChatID] = []
+        update(user) { kept in
+            kept.basis.blocked = blocked
+            (kept.rows, kept.rowBytes) = (HashTable(), 0)
+            for line in kept.list.lines where senders.contains(where: line.authors.mayContain) {
+                affected.append(line.place.chat)
+            }
+        }
+        for chat in affected {
+            endWatch(of: chat, by: user)
+            mark(chat, of: user)
+        }
     }
 
     /// Brings the user's list up to date, or begins to cache it.
@@ -222,13 +244,15 @@ struct KeptLists: Sendable {
     private mutating func removeList(of user: UserID) {
         guard let kept = lists.removeValue(forKey: user) else { return }
         bytesCount -= kept.bytesEstimate
-        for line in kept.list.lines {
-            let isLast = watchers.update(line.place.chat) { users in
-                users.removeAll { $0 == user }
-                return users.isEmpty
-            }
-            if isLast == true { watchers[line.place.chat] = nil }
+        for line in kept.list.lines { endWatch(of: line.place.chat, by: user) }
+    }
+
+    private mutating func endWatch(of chat: ChatID, by user: UserID) {
+        let isLast = watchers.update(chat) { users in
+            users.removeAll { $0 == user }
+            return users.isEmpty
         }
+        if isLast == true { watchers[chat] = nil }
     }
 }
 

@@ -63,8 +63,7 @@ extension MessageMachine {
         let hidden = HiddenMessages(from: shown.blocked)
         return ids.compactMap { chat in
             chats.summary(of: chat, for: shown.counted.user).map {
-                UserList.Line(
-                    of: chat, changedAt: $0.changedAt, chats.concerns(of: $0, without: hidden))
+                UserList.Line(of: chat, $0, chats.concerns(of: $0, without: hidden))
             }
         }
     }
@@ -193,6 +192,7 @@ extension MessageMachine {
         // The chat was archived at `point`. If its last activity has the same time, it stays
         // archived unless an unread message has a higher `seq` than `point`.
         guard active == point.time else { return active < point.time }
+        guard shown.cleared.through(in: chat) > .zero else { return line.newestUnread <= point.seq }
         let concerns = chats.concerns(of: shown.counted.user, in: chat, without: shown[chat])
         return concerns?.newestUnread ?? .zero <= point.seq
     }

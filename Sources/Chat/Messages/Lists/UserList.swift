@@ -15,14 +15,21 @@ struct UserList: Sendable {
         let unreadAfter: SequenceNumber
         /// When the first of the unread messages expires, so that they must be counted again.
         let recount: WallTime?
+        /// No message after this `seq` is unread.
+        let newestUnread: SequenceNumber
+        /// The line stays right if a user who is not among these is blocked or unblocked.
+        let authors: AuthorFilter
 
-        init(of chat: ChatID, changedAt: LogIndex, _ concerns: Concerns) {
+        init(of chat: ChatID, _ summary: ChatState.Summary, _ concerns: Concerns) {
             let unread = concerns.unreadMessages
             place = ListPlace(time: concerns.active, chat: chat)
-            self.changedAt = max(changedAt, concerns.member.changedAt)
+            changedAt = max(summary.changedAt, concerns.member.changedAt)
             (unreadCount, recount) = (unread.counts.total, unread.recount)
             hasThreads = !concerns.member.threads.isEmpty
             unreadAfter = concerns.member.unreadAfter
+            let newest: SequenceNumber? = unread.counts.total > 0 ? concerns.newestUnread : nil
+            newestUnread = newest ?? SequenceNumber.zero
+            authors = AuthorFilter(of: summary)
         }
     }
 

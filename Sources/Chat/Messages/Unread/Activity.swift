@@ -28,6 +28,8 @@ struct Activity: Sendable {
 
     var newestTime: WallTime? { newest?.time }
 
+    var newestAuthor: UserID? { newest?.author }
+
     /// Whether both recorded messages, as far as they exist, are by these two users.
     func isOnly(by author: UserID, or other: UserID) -> Bool {
         [newest, before].allSatisfy { $0 == nil || $0?.author == author || $0?.author == other }

@@ -60,8 +60,9 @@ struct KeptListTests {
             }
             let place = ListPlace(
                 time: WallTime(milliseconds: group.now - Int64(random.below(30))), chat: chats[5])
+            let blocked: [UserID] = random.chance(0.2) ? [UserID(number(upTo: 5))] : []
             return .shownList(
-                ShownChats(counted, cleared: cleared),
+                ShownChats(counted, cleared: cleared, blocked: blocked),
                 since: random.chance(0.7) ? .zero : LogIndex(group.index - min(group.index, 5)),
                 before: random.chance(0.2) ? place : nil, limit: UInt16(number(upTo: 12)))
         }
@@ -79,6 +80,27 @@ struct KeptListTests {
             #expect(answer == .totals([UnreadTotals(messages: count, chats: 1)]))
             #expect(group.machine.keptListBytes > 0)
         }
+    }
+
+    @Test func `outlast a block and its end, and still follow the chat`() throws {
+        var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1])
+        func unread(blocking: [UInt64]) throws -> UInt64? {
+            var loads = 0
+            let query = MessageQuery.shownTotals([TestGroup.shown(to: 1, blocking: blocking)])
+            let response = group.machine.serve(query.encoded())
+            let answer = try MessageAnswer(decoding: group.resolve(response, counting: &loads).0)
+            guard case .totals(let totals) = answer else { return nil }
+            return totals.first?.messages
+        }
+        try group.write(by: 2)
+        try group.write(by: 3)
+        let blocks: [[UInt64]] = [[], [2], [2, 3], [3, 9], [9]]
+        let counts: [UInt64?] = try blocks.map { try unread(blocking: $0) }
+        #expect(counts == [2, 1, 0, 1, 2])
+        try group.write(by: 2)
+        let later: UInt64? = try unread(blocking: [9])
+        #expect(later == 3)
     }
 
     @Test(.needsOptimizer, arguments: 1...4 as ClosedRange<UInt64>)
