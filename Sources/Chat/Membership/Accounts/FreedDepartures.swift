@@ -28,8 +28,8 @@ struct FreedDepartures: Sendable {
     /// Returns the index of the newest departure that had to make room, if any. It packs all
     /// departures anew, so add many at once.
     mutating func add(_ new: [Departure]) -> LogIndex? {
-        // Used only for lookups, so its order does not matter.
-        let chats: Set<ChatID> = Set(new.map(\.chat))
+        // Most accounts get one new departure, and comparing with it costs less than hashing.
+        let chats: [ChatID] = new.map(\.chat)
         var kept: [Departure] = all.filter { !chats.contains($0.chat) } + new
         kept.sort { ($0.index, $0.chat) < ($1.index, $1.chat) }
         let excess: Int = max(0, kept.count - MembershipBounds.updatesMaximum)
