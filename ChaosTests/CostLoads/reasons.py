@@ -31,9 +31,9 @@ REASONS = {
             "bucket/standings": "looks up the at most 1,024 attachment parts of the request",
             "bucket/verify": ONE_PART,
             "bucket/repair": "reads and writes one attachment part",
-            # These two do grow. An operator uses each once in the life of a bucket.
-            "bucket/on": "grows: each message group lists and sorts its attachment parts",
-            "bucket/off": "grows: each message group adds up the parts that wait for the bucket",
+            "bucket/on": "lists about `BucketLedger.pagePartsCount` parts in each log entry",
+            # Only a split bounds this: 64 GiB, the default for one, are 150,000 parts or more.
+            "bucket/off": "grows: one flush of each message group lists and sorts its cold parts",
         }.items()
     },
     "GET /admin/v1/bucket/local": ONE_PART,
