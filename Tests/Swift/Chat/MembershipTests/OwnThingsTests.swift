@@ -94,6 +94,8 @@ struct OwnThingsTests {
         let known = KnownSettings(in: first)
         let same = try #require(try list(registry, known: known))
         #expect(same.hasSameSettings && same.settings.isEmpty)
+        let bare = try #require(try list(registry, known: KnownSettings.unwanted))
+        #expect(bare.settings.isEmpty && bare.values.isEmpty && bare.count == first.count)
         change.isArchived = true
         _ = try registry.change(2, .setChat(ChatID(1), change))
         let changed = try #require(try list(registry, known: known))
