@@ -55,6 +55,24 @@ struct ExternalReferenceTests {
         #expect(report["field"]?.string == "members")
     }
 
+    @Test("a reference is found although a character of its prefix is escaped")
+    func escapedPrefix() throws {
+        func questions(for member: String) throws -> [ClusterRequest] {
+            var rig = Rig()
+            let client = rig.connect()
+            let body = #"{"kind":"group","title":"\u044f","members":["\#(member)"]}"#
+            try rig.request(.post, "/v1/chats", body: body, token: Self.token, on: client)
+            rig.answer(Self.key)
+            return rig.asked.map(\.question)
+        }
+        let plain = try questions(for: "ext:a")
+        #expect(plain.count == 1)
+        for member in [#"\u0065xt:a"#, #"e\u0078t:a"#, #"ext\u003aa"#, #"ext\u003Aa"#] {
+            let escaped = try questions(for: member)
+            #expect(escaped == plain)
+        }
+    }
+
     @Test("no id is looked up for a wrong key")
     func wrongKey() throws {
         var rig = Rig()
