@@ -23,8 +23,7 @@ ENTRY: JSON = {
     "job": "finds the connected members",
 }
 DEVICES: JSON = {"linear": "devices", "job": "compares the push tokens of 32 at most"}
-# These calls need only a part of that answer.
-SETTINGS: JSON = {"linear": "archived contacts", "job": "asks for all the user's chat settings"}
+PARTITIONS: JSON = {"scanned": "chats archived contacts", "job": "lists the chats' partitions"}
 
 
 def frame(**fields: object) -> dict[str, object]:
@@ -40,7 +39,7 @@ ACCOUNTS = [
     Row("POST /v1/users", "accounts", {"name": "{name}"} | PROOF, by="nobody"),
     Row("POST /v1/users", "accounts", {"external": "{name}"}, by="app", variant="external"),
     Row("POST /v1/users", "", {"name": "{name}", "display_name": "{text}"} | PROOF, by="nobody",
-        status=b"400", linear="letters", job="reads the body", variant="too long",
+        status=b"400", scanned="letters", job="reads the body", variant="too long",
         sample="letters"),
     Row("PUT /v1/passwords", USER, {"name": "{me.name}", "code": "{reset_code}"} | PROOF,
         by="nobody", **DEVICES),
@@ -88,6 +87,9 @@ ACCOUNTS = [
     Row("GET /v1/push", "accounts"),
     Row("GET /v1/gateway", "accounts sockets groups"),
 ]
+# Only the scene of `archived` has push tokens, and so a badge. The chat list fills the cache.
+BADGE: JSON = {"after": (Row("GET /v1/chats?limit=50"),), "linear": "archived contacts",
+    "job": "tells the message groups which chats the badge leaves out"}
 CONTACTS = [
     Row("GET /v1/friends", "accounts chats sockets", linear="contacts", job="lists them"),
     Row("POST /v1/friends", ACCOUNT, {"user": "{stranger.id}"}),
@@ -96,9 +98,8 @@ CONTACTS = [
     Row("POST /v1/friends/{asker.id}/decline", ACCOUNT),
     Row("DELETE /v1/friends/{friend.id}", ACCOUNT),
     Row("GET /v1/blocks", "accounts chats", linear="contacts", job="lists them"),
-    Row("PUT /v1/blocks/{peer.id}", "accounts", linear="chats archived", job="corrects the badge"),
-    Row("DELETE /v1/blocks/{blocked.id}", "accounts", linear="chats archived",
-        job="corrects the badge"),
+    Row("PUT /v1/blocks/{peer.id}", USER, **BADGE),
+    Row("DELETE /v1/blocks/{blocked.id}", USER, **BADGE),
     Row("POST /v1/reports", "accounts members messages",
         {"chat": "{chat}", "seq": "{seq}", "reason": "spam"}, by="peer"),
     Row("DELETE /v1/requests/{stranger.id}", ACCOUNT,
@@ -115,7 +116,7 @@ CHATS = [
         sample="letters"),
     Row("GET /v1/chats?limit=50", linear="chats archived contacts", job="orders all chats",
         variant="first"),
-    Row(f"GET {CHAT}", f"{USER} {GROUP} followers archived", linear="contacts",
+    Row(f"GET {CHAT}", f"{USER} {GROUP} followers archived", scanned="contacts",
         job="leaves out the messages of blocked users"),
     Row(f"DELETE {CHAT}", "accounts chats", linear=f"{GROUP} files listeners", job="frees them"),
     Row(f"PATCH {CHAT}", f"chats {HISTORY}", {"title": "Hike", "slow_s": 1}, **ENTRY),
@@ -171,9 +172,9 @@ MESSAGES = [
     Row("GET /v1/threads", "accounts messages replies followers", linear="chats",
         job="looks into each chat", after=(REPLY,), finds="threads", sample="chats"),
     Row(f"PUT {CHAT}/threads/{{seq}}", "messages replies", {"following": True}, by="peer", **ENTRY),
-    Row("GET /v1/search?q=map", "accounts members", linear="chats messages",
-        linear_in_workers="letters", job="looks into each chat, file and unflushed text",
-        is_cached=True),
+    Row("GET /v1/search?q=map", "accounts members messages", linear="chats",
+        linear_in_workers="letters", is_cached=True,
+        job="looks into each chat, and scans the unflushed texts, which `sealBytes` bounds"),
     Row("GET /v1/search?q=water", "messages", after=(CLEAR,), finds="entries", is_cached=True,
         variant="cleared", sample="messages"),
     Row("POST /v1/attachments", "accounts files", {"name": "map.png", "size": 4}),
@@ -194,7 +195,8 @@ FRAMES = [
     Row("frame pin", HISTORY, frame(seq="{seq}", on=True), **ENTRY),
     Row("frame delete", HISTORY, frame(seq="{seq}"), linear="members listeners",
         job="looks for mentions of each"),
-    Row("frame send", "", frame(**TEXT), variant="with an archive", **SETTINGS),
+    Row("frame send", "", frame(**TEXT), variant="with an archive", linear="archived contacts",
+        job="learns which chats to watch, once for a session without a chat list"),
     Row("frame get", "members messages replies", {"id": 1, "chat": "{chat}"}),
     Row("frame sync", "accounts archived members", {"id": 1, "cursor": "{cursor}"},
         sample="archived", scanned="chats contacts",
@@ -301,16 +303,16 @@ ADMINISTRATION = [
     Row(f"GET {ADMIN}/accounts", "accounts"),
     Row(f"GET {ADMIN}/accounts?search={{me.name}}", linear="accounts",
         job="compares names, up to a limit for a page"),
-    Row(f"GET {ADMIN}/users?name={{me.name}}", USER, **SETTINGS),
+    Row(f"GET {ADMIN}/users?name={{me.name}}", "accounts", **PARTITIONS),
     Row(f"POST {ADMIN}/users", "accounts", {"name": "{name}", "hash": HASH}),
-    Row(f"GET {MY}", USER, **SETTINGS),
+    Row(f"GET {MY}", "accounts", **PARTITIONS),
     Row(f"GET {MY}/devices", "accounts", linear="devices", job="lists them"),
     Row(f"GET {MY}/logins", "accounts", linear="devices", job="lists them"),
     Row(f"GET {MY}/identities", "accounts devices"),
     Row(f"POST {MY}/change", "accounts chats contacts sockets", {"action": "disable"},
         linear="devices", job="removes them", variant="disable"),
-    Row(f"POST {MY}/change", "", {"action": "erase"},
-        linear="accounts chats contacts messages files members", job="purges them", variant="erase",
+    Row(f"POST {MY}/change", "", {"action": "erase"}, scanned="accounts",
+        linear="chats contacts messages files members", job="purges them", variant="erase",
         is_global=True),
     Row(f"POST {MY}/reset-link", "accounts devices", {"minutes": 15}),
     Row(f"POST {ADMIN}/tokens", "accounts devices", {"name": "{me.name}"}),
