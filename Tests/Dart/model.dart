@@ -37,6 +37,12 @@ final class Model implements Transport {
   final refusals = <Json>[];
   int life = 1, read = 0, tokens = 0;
 
+  /// Who the next log-in is for.
+  String user = me;
+
+  /// Every download gets all of this, as from a proxy that ignores `Range`.
+  Uint8List file = Uint8List(0);
+
   Iterable<ModelSocket> get open => sockets.where((socket) => !socket.isClosed);
   String get token => 'token$tokens';
 
@@ -213,13 +219,14 @@ final class Model implements Transport {
     await Future<void>.delayed(const Duration(milliseconds: 5));
     if (downHosts.contains(url.host)) throw RookeryException.offline('down');
     requests.add(url.path);
-    // The disks are always low.
     if (url.path.startsWith('/v1/attachments/')) {
+      if (method == 'GET') return (status: 200, body: file);
+      // The disks are always low.
       return (status: 503, body: utf8.encode(jsonEncode(error('overloaded', 'same'))));
     }
     if (url.path == '/v1/sessions') isRevoked = false;
     if (url.path.startsWith('/v1/sessions')) tokens++;
-    final login = {'user': me, 'device': '3', 'token': token, 'refresh': 'refresh$tokens'};
+    final login = {'user': user, 'device': '3', 'token': token, 'refresh': 'refresh$tokens'};
     final answer = isRevoked ? error('unauthenticated') : {...login, 'expires': now() + 86400000};
     return (status: isRevoked ? 401 : 200, body: utf8.encode(jsonEncode(answer)));
   }

@@ -78,6 +78,15 @@ final class Scene {
     timeline = client.open(chat);
   }
 
+  /// Ends the log-in from outside, while [text] is unsent.
+  Future<void> revokeWithUnsent(String text) async {
+    goOffline();
+    await client.send(chat, text);
+    model.isRevoked = true;
+    await goOnline();
+    expect([phase.name, stored.contains(text)], ['loggedOut', true]);
+  }
+
   void goOffline() => model
     ..downHosts.addAll(['a', 'b'])
     ..cut();
@@ -441,7 +450,8 @@ Future<void> main() => runTests({
         await s.client.send(chat, 'written');
         s.model.isRevoked = true;
         await s.goOnline();
-        expect([s.phase.name, s.login, s.disk.values.length], ['loggedOut', null, 1]);
+        expect([s.phase.name, s.login], ['loggedOut', null]);
+        expect([...s.disk.values.keys], ['rookery-$me-unsent-1', 'rookery-$me-ended']);
         expect(await codeOf(s.client.send(chat, 'late')), 'logged_out');
         await s.logIn();
         expect(s.texts, ['private', 'written']);
@@ -490,6 +500,48 @@ Future<void> main() => runTests({
         await s.client.logOut(locally: true);
         await pass(5);
         expect([s.phase.name, s.login, s.disk.values], ['loggedOut', null, <String, String>{}]);
+      }),
+      "another user's log-in erases the unsent messages of an ended one": scene((s) async {
+        await s.revokeWithUnsent('written');
+        s.model.user = other;
+        await s.logIn();
+        expect([...s.disk.values.keys.where((key) => key.contains(me))], <String>[]);
+      }),
+      "another user's log-in keeps the messages of one that goes on": scene((s) async {
+        await s.revokeWithUnsent('written');
+        await s.logIn();
+        s.goOffline();
+        await s.client.send(chat, 'newer');
+        await s.client.close();
+        await s.goOnline();
+        s.model.user = other;
+        await s.logIn();
+        expect(s.stored.contains('newer'), true);
+      }),
+      'logging out an ended client erases its own messages': scene((s) async {
+        await s.revokeWithUnsent('written');
+        await s.client.logOut(locally: true);
+        expect(s.disk.values, <String, String>{});
+      }),
+      'logging out an ended client erases nothing of a newer log-in': scene((s) async {
+        await s.revokeWithUnsent('written');
+        final ended = s.client;
+        await s.logIn();
+        s.goOffline();
+        await s.client.send(chat, 'newer');
+        await ended.logOut(locally: true);
+        expect([s.stored.contains('newer'), s.login != null], [true, true]);
+        // Now the store has the same keys as when the first client ended.
+        await s.client.outbox.discard(s.client.outbox.value.single);
+        await s.restart();
+        await s.revokeWithUnsent('newest');
+        await ended.logOut();
+        expect(s.stored.contains('newest'), true);
+      }),
+      'a closed client cannot log out its successor': scene((s) async {
+        final closed = s.client;
+        await s.restart();
+        expect([await codeOf(closed.logOut(locally: true)), s.login != null], ['closed', true]);
       }),
       'deleted, replaced and cleared texts leave the store, also of a closed chat':
           scene((s) async {

@@ -56,6 +56,9 @@ final class Rookery {
     }
     final context = Context(options, assertion);
     await context.account.logIn({'name': name, 'password': password, 'otp': otp, 'device': device});
+    await context.store
+        .eraseOthersWith(_endedKey)
+        .onError<RookeryException>((e, _) => context.report(e));
     return Rookery._(context)._start();
   }
 
@@ -69,6 +72,9 @@ final class Rookery {
   }) async =>
       Rookery._(Context(options, assertion)..account.restore(login))._start();
 
+  /// Marks the unsent messages that an ended log-in has left, until the user's next client starts.
+  static const _endedKey = 'ended';
+
   final Context _context;
   final _frames = StreamController<Json>.broadcast();
   final _sending = Event<String>();
@@ -77,6 +83,9 @@ final class Rookery {
   late final Histories _histories;
   late final Sender _sender;
   Future<void>? _ending;
+
+  /// The result of [_describeStore] when the log-in ended.
+  String? _storeAtEnd;
 
   /// The list of chats.
   late final Chats chats = Chats(_context, _list);
@@ -186,16 +195,18 @@ final class Rookery {
 
   /// Removes this device from the account, and erases its data with the unsent messages.
   ///
-  /// With [locally] it needs no network, but the device stays in the account.
+  /// With [locally] it needs no network, but the device stays in the account. If the log-in has
+  /// already ended, and a newer one has used the store, nothing is erased.
   Future<void> logOut({bool locally = false}) async {
     try {
+      _context.expectRunning();
       if (!locally) await _context.call('DELETE', '/v1/sessions/current');
     } on RookeryException catch (error) {
       // The node may close the socket of the removed device before it answers.
       if (error.code != 'logged_out' && error.code != 'unauthenticated') rethrow;
     }
     await _end(Phase.loggedOut);
-    await _forget((key) => true);
+    if (await _describeStore() == _storeAtEnd) await _erase((key) => true);
   }
 
   /// Disconnects for good, and completes when all is saved. Unsent messages stay in the store.
@@ -204,6 +215,7 @@ final class Rookery {
   Future<Rookery> _start() async {
     final Context(:store, :clock, :nodes, :connection) = _context;
     final (keys, state) = (await store.keys(), await store.read('state') ?? {});
+    if (keys.contains(_endedKey)) await store.remove(_endedKey);
     clock.offset = state.integer('offset');
     nodes.prefer(state.list('nodes'));
     _context.limits = state.object('limits') ?? {};
@@ -242,16 +254,30 @@ final class Rookery {
     _context.connection.status.close();
     unawaited(_frames.close());
     await _context.account.close();
-    // A refused token must not cost what the user has written.
-    if (phase == Phase.loggedOut) await _forget((key) => !Sender.owns(key));
+    if (phase == Phase.loggedOut) await _forgetLogIn();
     await _context.store.idle;
   }
 
-  Future<void> _forget(bool Function(String key) isErased) async {
+  /// A refused token must not cost what the user has written, so the unsent messages stay.
+  Future<void> _forgetLogIn() async {
     final store = _context.store;
     await Future.wait([
-      store.keys().then((keys) => Future.wait(keys.where(isErased).map(store.remove))),
+      _erase((key) => !Sender.owns(key)),
       Future.sync(() => _context.options.saveLogin?.call(null)),
     ]);
+    if ((await store.keys()).isNotEmpty) {
+      // A full disk must not keep `logOut` from erasing.
+      _context.background(store.write(_endedKey, {'login': _context.account.id}));
+    }
+    _storeAtEnd = await _describeStore();
+  }
+
+  /// Changes when another client uses the store. The keys alone can repeat.
+  Future<String> _describeStore() async =>
+      '${(await _context.store.keys())..sort()} ${await _context.store.read(_endedKey)}';
+
+  Future<void> _erase(bool Function(String key) isErased) async {
+    final store = _context.store;
+    await Future.wait((await store.keys()).where(isErased).map(store.remove));
   }
 }

@@ -88,6 +88,19 @@ final class UserStore {
   /// Removes a value.
   Future<void> remove(String key) => _inTurn(key, () => _store.remove('$_prefix$key'));
 
+  /// Erases all values of the other users who have the key [mark].
+  Future<void> eraseOthersWith(String mark) => _inTurn('the values of other users', () async {
+        final (keys, pattern) = (await _store.keys(), RegExp('^(rookery-[0-9]+-)$mark\$'));
+        for (final prefix in keys.map((key) => pattern.firstMatch(key)?[1]).nonNulls) {
+          if (prefix == _prefix) continue;
+          for (final key in keys.where((key) => key.startsWith(prefix) && key != '$prefix$mark')) {
+            await _store.remove(key);
+          }
+          // The mark goes last, so that the next call finishes an interrupted one.
+          await _store.remove('$prefix$mark');
+        }
+      });
+
   Future<T> _inTurn<T>(String what, Future<T> Function() work) {
     final result = _writes
         .then((_) => work())
