@@ -543,6 +543,13 @@ Future<void> main() => runTests({
         await s.restart();
         expect([await codeOf(closed.logOut(locally: true)), s.login != null], ['closed', true]);
       }),
+      'a download ends behind a proxy that ignores ranges': scene((s) async {
+        for (final size in [1, 262143, 262144, 262145]) {
+          s.model.file = Uint8List(size);
+          final download = s.client.attachments.download('5');
+          expect((await download.timeout(const Duration(seconds: 1))).length, size);
+        }
+      }),
       'deleted, replaced and cleared texts leave the store, also of a closed chat':
           scene((s) async {
         s.timeline.close();

@@ -4,6 +4,7 @@ import 'dart:typed_data';
 import 'context.dart';
 import 'exception.dart';
 import 'nodes.dart';
+import 'transport.dart';
 import 'types.dart';
 
 /// Uploads and downloads files in chunks. A whole file is in memory meanwhile.
@@ -15,6 +16,7 @@ final class Attachments {
   static const _chunkBytes = 256 * 1024;
   static const _timeout = Duration(seconds: 60);
   static const _failuresMaximum = 5;
+  static const _partialContent = 206;
 
   final Context _context;
 
@@ -30,7 +32,7 @@ final class Attachments {
     for (var offset = 0; offset < bytes.length;) {
       final chunk = Uint8List.sublistView(bytes, offset, min(offset + _chunkBytes, bytes.length));
       final answer = await _request('PUT', '$id?offset=$offset', body: chunk);
-      final next = Nodes.decode(answer).integer('offset');
+      final next = Nodes.decode(answer.body).integer('offset');
       if (next == offset) throw RookeryException.offline('the upload makes no progress');
       onProgress?.call(next);
       offset = next;
@@ -45,16 +47,20 @@ final class Attachments {
       // Chunks overlap by a byte, so that no range begins beyond the end of the file.
       final start = max(bytes.length - 1, 0);
       final range = 'bytes=$start-${start + _chunkBytes - 1}';
-      final chunk = await _request('GET', Uri.encodeComponent(id), range: range);
+      final (:status, body: chunk) = await _request('GET', Uri.encodeComponent(id), range: range);
       // A proxy that ignores the range returns the whole file.
-      if (chunk.length > _chunkBytes) return chunk;
+      if (status != _partialContent) {
+        onProgress?.call(chunk.length);
+        return chunk;
+      }
       bytes.add(Uint8List.sublistView(chunk, min(bytes.length - start, chunk.length)));
       onProgress?.call(bytes.length);
       if (chunk.length < _chunkBytes) return bytes.takeBytes();
     }
   }
 
-  Future<Uint8List> _request(String method, String rest, {Uint8List? body, String? range}) async {
+  Future<TransportAnswer> _request(String method, String rest,
+      {Uint8List? body, String? range}) async {
     for (var failures = 1;; failures++) {
       _context.expectRunning();
       try {

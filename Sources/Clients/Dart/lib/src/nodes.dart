@@ -4,6 +4,7 @@ import 'dart:typed_data';
 import 'clock.dart';
 import 'exception.dart';
 import 'options.dart';
+import 'transport.dart';
 import 'types.dart';
 
 /// The addresses of the cluster, and HTTP requests to the first one that answers.
@@ -51,12 +52,12 @@ final class Nodes {
       if (key != null) 'Idempotency-Key': key,
     };
     final bytes = body == null ? null : utf8.encode(jsonEncode(body));
-    return decode(await request(method, path, headers, body: bytes));
+    return decode((await request(method, path, headers, body: bytes)).body);
   }
 
-  /// Returns the body of a successful answer. It gives up at once if no node answers, and after
+  /// Returns a successful answer. It gives up at once if no node answers, and after
   /// some rounds if the nodes only ask for a retry.
-  Future<Uint8List> request(
+  Future<TransportAnswer> request(
     String method,
     String path,
     Map<String, String> headers, {
@@ -75,7 +76,7 @@ final class Nodes {
             timeout: timeout,
             body: body,
           );
-          if (status >= 200 && status < 300) return answer;
+          if (status >= 200 && status < 300) return (status: status, body: answer);
           throw _refusal(url, status, answer);
         } on RookeryException catch (error) {
           if (!error.isTemporary) rethrow;
