@@ -13,11 +13,11 @@ extension RookeryClient {
     func start() async throws(ChatClientFailure) {
         // Messages may have expired while no client ran.
         saveCache()
-        guard !token.isEmpty else {
-            holdUnsentOfEndedLogIn()
-            return scheduleRefresh(after: .zero)
-        }
         do {
+            guard !token.isEmpty else {
+                try holdUnsentOfEndedLogIn()
+                return scheduleRefresh(after: .zero)
+            }
             try await checkFolderAfterLogIn()
         } catch {
             end(error)

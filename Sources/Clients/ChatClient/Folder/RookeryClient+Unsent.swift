@@ -66,8 +66,12 @@ extension RookeryClient {
     }
 
     /// Keeps all unsent messages back until the app calls `retry`.
-    func refuseUnsent(with report: ErrorReport) {
-        for message in unsent() where message.refusal == nil { fail(message, report) }
+    func refuseUnsent(with report: ErrorReport) throws(ChatClientFailure) {
+        for var message in unsent() where message.refusal == nil {
+            message.refusal = report
+            try folder?.write(message)
+            putBack(message)
+        }
     }
 
     /// Sends the next few messages (a batch) of each chat whose earlier messages have all been

@@ -32,25 +32,32 @@ extension RookeryClient {
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
         folder?.eraseEndedLogInsOfOthers()
         guard let cursor = endedLogIn?.cursor ?? cache.list.cursor else {
-            return holdUnsentOfEndedLogIn()
+            return try holdUnsentOfEndedLogIn()
         }
         let page = try await changedChats(since: cursor)
         if let ending { throw ending }
         guard page.isReset else { return forgetEndedLogIn() }
-        holdUnsent()
+        try holdUnsent()
         cache.beginFetch()
         cache.receive(page)
         saveCache()
     }
 
     /// For a client that cannot ask whether the cluster has lost data since the log-in ended.
-    func holdUnsentOfEndedLogIn() {
-        if endedLogIn != nil { holdUnsent() }
+    func holdUnsentOfEndedLogIn() throws(ChatClientFailure) {
+        if endedLogIn != nil { try holdUnsent() }
     }
 
-    private func holdUnsent() {
+    /// If a refusal cannot be saved, the next client would send that message. So the folder then
+    /// keeps or gets the record of an ended log-in, and this client does not start.
+    private func holdUnsent() throws(ChatClientFailure) {
         let reason = "the message is from an earlier log-in, and may be meant for another cluster"
-        refuseUnsent(with: ErrorReport(.versionConflict, reason))
+        do {
+            try refuseUnsent(with: ErrorReport(.versionConflict, reason))
+        } catch {
+            folder?.markLogInAsEnded()
+            throw error
+        }
         forgetEndedLogIn()
     }
 

@@ -123,16 +123,21 @@ struct UserFolder {
         if presentNames() == names { erase() }
     }
 
-    /// Erases all files but the unsent messages, which then wait for the user's next log-in.
-    ///
-    /// - Returns: the names of the files that stay.
-    func eraseAllButUnsent(_ ended: EndedLogIn) -> Set<String> {
-        // Without the record, the next log-in would send the messages to any cluster. A full disk
-        // still takes an empty file, and may take the cursor once the other files are gone.
+    /// Creates an empty `EndedLogIn` if there is none, which works on a full disk too. Without that
+    /// record, the next log-in would send the unsent messages to any cluster.
+    func markLogInAsEnded() {
         let record: String = "\(path)/\(Self.endedName)"
         if !FileManager.default.fileExists(atPath: record) {
             reporting { try Data().write(to: URL(fileURLWithPath: record)) }
         }
+    }
+
+    /// Erases all files but the unsent messages, which then wait for the user's next log-in.
+    ///
+    /// - Returns: the names of the files that stay.
+    func eraseAllButUnsent(_ ended: EndedLogIn) -> Set<String> {
+        // A full disk may take the record's cursor only once the other files are gone.
+        markLogInAsEnded()
         let kept: [String] = [Kind.unsent, Kind.ended].map { ".\($0.rawValue)" }
         for name in presentNames() where !kept.contains(where: { name.hasSuffix($0) }) {
             reporting { try Self.remove(at: "\(path)/\(name)") }

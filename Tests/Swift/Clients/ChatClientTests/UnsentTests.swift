@@ -145,8 +145,10 @@ struct UnsentTests {
         try #require(setrlimit(resource, &tiny) == 0)
         let anna = try await device.resume()
         let ending = try await failure { try await anna.messages().take(1) }
+        let refusal = try await failure { try await device.resume() }
         try #require(setrlimit(resource, &usual) == 0)
         try #require(ending == .loggedOut)
+        try #require(refusal?.description.hasPrefix("cannot write \(device.folder)/") == true)
     }
 
     @Test func `a log-in that ends on a full disk leaves its messages held`() async throws {
