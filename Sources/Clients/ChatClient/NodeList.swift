@@ -51,17 +51,24 @@ actor NodeList {
         var backoff = Backoff(minimum: .milliseconds(100), maximum: .seconds(2))
         // Why each node has not answered, since the last node that did.
         var unanswered: [String] = []
-        var isRetry = false
+        // Whether an earlier attempt was sent, and its outcome is unknown.
+        var mayHaveHappened = false
         while !Task.isCancelled {
             var delay = Duration.zero
             let failure: ChatClientFailure
+            var isSent = false
             do {
                 try await checkPlainText(at: nodes[index])
-                let answer = try await exchange(call, with: nodes[index])
+                let answer = try await exchange(call, with: nodes[index], isSent: &isSent)
                 lastAnswered = nodes[index]
                 return answer
             } catch let report as ErrorReport {
-                if isRetry, call.succeedsIfGone, report.code == .notFound { return .noContent }
+                if mayHaveHappened, call.succeedsIfGone, report.code == .notFound {
+                    return .noContent
+                }
+                if isSent, report.code == .timeout || report.code == .internal {
+                    mayHaveHappened = true
+                }
                 failure = .refused(report)
                 // The node may have stopped trusting this machine.
                 if [.notAllowed, .notReady].contains(report.code) { trusting.remove(nodes[index]) }
@@ -69,6 +76,7 @@ actor NodeList {
                 unanswered = []
                 delay = .requested(milliseconds: report.afterMilliseconds) + backoff.fail(&random)
             } catch {
+                if isSent { mayHaveHappened = true }
                 trusting.remove(nodes[index])
                 unanswered.append("\(nodes[index]): \(error)")
                 failure =
@@ -78,7 +86,6 @@ actor NodeList {
                 throw failure
             }
             index = (index + 1) % nodes.count
-            isRetry = true
             await pause(for: delay)
         }
         throw .cancelled
@@ -98,8 +105,10 @@ actor NodeList {
     ///   trust this machine, and `not_allowed` would end the log-in.
     private func checkPlainText(at node: ServerAddress) async throws {
         guard node.isExposed, !trusting.contains(node) else { return }
+        let probe = HTTPCall(APIRoute("GET", "/v1/logins"))
+        var isSent = false
         do {
-            _ = try await exchange(HTTPCall(APIRoute("GET", "/v1/logins")), with: node)
+            _ = try await exchange(probe, with: node, isSent: &isSent)
         } catch let report as ErrorReport where report.code.retry == .no {
             throw NoAnswer(description: report.message)
         }
@@ -110,11 +119,13 @@ actor NodeList {
         let description: String
     }
 
-    /// Makes the call at one node, on a new connection.
+    /// Makes the call at one node, on a new connection. Sets `isSent` once that is open.
     ///
     /// - Throws: an `ErrorReport` if the node has refused the call, and another error if it has not
     ///   answered.
-    private func exchange(_ call: HTTPCall, with node: ServerAddress) async throws -> HTTPAnswer {
+    private func exchange(
+        _ call: HTTPCall, with node: ServerAddress, isSent: inout Bool
+    ) async throws -> HTTPAnswer {
         let connection = try NodeConnection(
             to: node, over: transport, silenceMaximum: Self.answerTimeout)
         var timeout = Self.endAfterSilence(connection.events)
@@ -126,7 +137,9 @@ actor NodeList {
         var caller = HTTPCaller(to: node)
         for try await event in connection.events.stream {
             switch event {
-            case .connected: if caller.outstandingCount == 0 { connection.send(caller.write(call)) }
+            case .connected:
+                if !isSent { connection.send(caller.write(call)) }
+                isSent = true
             case .received(let bytes):
                 if let answer = try Self.answer(completedBy: bytes, of: &caller) { return answer }
             }

@@ -44,6 +44,9 @@ struct ClientTests {
             let isPending: Bool = transport.state.withLock { $0.breaksAtNoContent }
             #expect(!isPending)
             #expect(try await failure { try await anna.deleteChat(chat) }?.code == .notFound)
+            // An attempt that has reached no node has deleted nothing.
+            transport.state.withLock { $0.refusesNextConnection = true }
+            #expect(try await failure { try await anna.deleteChat(chat) }?.code == .notFound)
         }
     }
 

@@ -7,6 +7,8 @@ final class TestTransport: ClientTransport {
     struct State {
         /// New connections fail.
         var isOffline = false
+        /// Only the next connection fails.
+        var refusesNextConnection = false
         /// The node gets the client's bytes, but its answers are lost.
         var losesAnswers = false
         /// The next answer with status 204 is lost, and its connection breaks.
@@ -58,7 +60,11 @@ final class TestTransport: ClientTransport {
     func connect(
         to endpoint: TransportEndpoint, events: TransportEvents
     ) throws -> any TransportConnection {
-        guard !state.withLock(\.isOffline),
+        let isRefused: Bool = state.withLock { state in
+            defer { state.refusesNextConnection = false }
+            return state.isOffline || state.refusesNextConnection
+        }
+        guard !isRefused,
             let socket = Proxy.open(endpoint.port, with: Glibc.connect)
         else { throw POSIXError(.ECONNREFUSED) }
         state.withLock { $0.openCount += 1 }
