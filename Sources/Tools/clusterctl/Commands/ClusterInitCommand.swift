@@ -87,7 +87,7 @@ struct ClusterInitCommand: Command {
         return short.isEmpty ? nil : "disk space is short on \(Diagnosis.names(short))"
     }
 
-    /// Sends the order, and returns whether all nodes have taken it.
+    /// Sends the order, and returns whether all nodes may have taken it.
     ///
     /// The node that creates the coordination group gets it last. By then the others no longer
     /// follow a call from an older cluster, whose id would otherwise spread to the new one.
@@ -95,14 +95,22 @@ struct ClusterInitCommand: Command {
         let first: NodeID? = endpoints.configuration.groups
             .first { $0.kind == .coordination }?.initialVoters.first
         let nodes: [NodeConfiguration] = endpoints.allNodes
-        let parts = [nodes.filter { $0.id != first }, nodes.filter { $0.id == first }]
-        for part in parts where !part.isEmpty {
+        let parts: [[NodeConfiguration]] = [
+            nodes.filter { $0.id != first }, nodes.filter { $0.id == first },
+        ].filter { !$0.isEmpty }
+        for (index, part) in parts.enumerated() {
             let answers = try endpoints.ask(all: part, AdminRoutes.foundCluster())
             let responses = NodeResponses(answers) { answer throws(AdminCallFailure) in
                 try answer.shape(NodeStatus.self)
             }
-            // The next report shows why: the node is down, or is no longer empty.
-            guard responses.failed.isEmpty else { return false }
+            for (_, failure) in responses.failed {
+                switch failure {
+                // The next report shows why: the node is down, or is no longer empty.
+                case .notReached, .refused: return false
+                // The last node may have founded the cluster, and only its answer is lost.
+                case .noAnswer, .unreadable: if index < parts.count - 1 { return false }
+                }
+            }
         }
         return true
     }

@@ -16,6 +16,8 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
         var answerer: Answerer?
         /// What the node's clock shows.
         var time: WallTime?
+        /// The connection ends without the response.
+        var isLost = false
     }
 
     private static let listenerKey: UInt64 = 0
@@ -89,6 +91,7 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
             guard let request = try decoder.next() else { continue }
             received.withLock { $0.append(request) }
             let reply = reply(to: "\(request.method.rawValue) \(request.target.text)")
+            guard !reply.isLost else { return }
             var response = HTTPResponse(
                 status: reply.status, headers: ["Connection": "close"], body: reply.body)
             if let answerer = reply.answerer {
