@@ -110,7 +110,7 @@ class Halt(HaltCase):
         cluster.register("ben")
         plan = cluster.run("clusterctl", "group", "recover", "g100")
         self.assertEqual(plan.returncode, 1)
-        self.assertIn(f"which is halted; lost are its entries {index} to", plan.stdout)
+        self.assertIn(f"which is halted; lost are the entries {index} to", plan.stdout)
 
         cluster.stop(0, 1, 2)
         cluster.start()

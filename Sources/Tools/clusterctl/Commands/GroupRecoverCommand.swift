@@ -40,7 +40,7 @@ struct GroupRecoverCommand: Command {
             If attachments are in a bucket, the command ends with "bucket check".
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
             is null without --accept-loss, and unprotected is a list of sentences. With --backup
-            or --empty also {source, backup_time}. dropped counts a halted replica's lost entries.
+            or --empty also {source, backup_time}. dropped counts the entries that a halt gives up.
             """)
 
     private let group: ReplicaGroupID?
@@ -178,10 +178,14 @@ struct GroupRecoverCommand: Command {
                 && !$0.members.isEmpty
         }
         let last: LogIndex = min(replica.last, replica.haltedAt?.previous ?? replica.last)
+        // A halted replica may lag, so the newest log shows how many entries are lost.
+        let newest: GroupStatus? = summary.replicas.filter { !$0.members.isEmpty }
+            .max { rank($0) < rank($1) }
+        let end: LogIndex = replica.haltedAt == nil ? last : max(replica.last, newest?.last ?? last)
         return PlannedRecovery(
             group: summary.group, source: replica.node,
             committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: last,
-            droppedCount: last.distance(to: replica.last), gone: gone.map(\.node),
+            droppedCount: last.distance(to: end), gone: gone.map(\.node),
             nodesWithout: without, newer: newer.map(\.node), hasHaltedReplica: !halted.isEmpty)
     }
 
@@ -226,6 +230,7 @@ private struct PlannedRecovery {
     let committed: LogIndex
     /// Where the replica's log ends, without the entries that a halted replica drops.
     let last: LogIndex
+    /// If the replica is halted: how many entries follow `last` in the newest log that is known.
     let droppedCount: Int
     /// The voters whose nodes do not answer, or no longer have their replicas.
     let gone: [NodeID]
@@ -266,8 +271,10 @@ private struct PlannedRecovery {
         let warnings: String = unprotected.map { "\n  \($0)" }.joined()
         guard droppedCount == 0 else {
             let end: LogIndex = last.advanced(by: droppedCount)
-            return "\(start), which is halted; lost are its entries \(last.next.digits) to"
-                + " \(end.digits), which a corrected program would keep\(warnings)"
+            let absent: String = gone.map { "\($0)" }.joined(separator: ", ")
+            let unknown: String = gone.isEmpty ? "" : ", and what only \(absent) had after that"
+            return "\(start), which is halted; lost are the entries \(last.next.digits) to"
+                + " \(end.digits), which a corrected program would keep\(unknown)\(warnings)"
         }
         let known =
             committed > last

@@ -169,6 +169,24 @@ struct GroupCommandTests {
         #expect(output.contains("what only n2, n3 had after that\n  n3 has a newer log"))
     }
 
+    /// n1 is halted at index 12, and its log ends at `last`. That of n3 ends at 20, and n2 is down.
+    private func lagging(at last: UInt64) throws -> TestCluster {
+        func groups(on node: UInt16, last: UInt64) -> Scripts.Script {
+            var status = Scripts.replica(Scripts.messages, on: node, leader: nil)
+            (status.last, status.haltedAt) = (LogIndex(last), LogIndex(12))
+            return ["GET /admin/v1/groups": [.init(body: GroupStatus.encodeList([status]))]]
+        }
+        return try TestCluster([groups(on: 1, last: last), nil, groups(on: 3, last: 20)])
+    }
+
+    @Test("group recover counts the entries that a halted replica lacks", arguments: [10, 11, 13])
+    func recoverFromLaggingHalted(last: Int) throws {
+        let cluster = try lagging(at: UInt64(last))
+        let output = cluster.run("group", "recover", "g100", "--from", "1").output
+        #expect(output.contains("lost are the entries \(min(last + 1, 12)) to 20,"))
+        #expect(output.contains("and what only n2 had after that"))
+    }
+
     @Test("group recover needs a group or --all, and refuses a group with a leader")
     func recoverRefuses() throws {
         let cluster = try TestCluster([Scripts.answering(1)])
