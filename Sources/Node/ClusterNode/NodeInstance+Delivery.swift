@@ -114,7 +114,7 @@ extension NodeInstance {
     }
 
     mutating func revocationsTimeDidAdvance(at moment: Moment) {
-        if isReady, !isFenced { revocations.readIfDue(at: moment.monotonic) }
+        if isConfirmed { revocations.readIfDue(at: moment.monotonic) }
     }
 
     mutating func carryOutRevocations(at moment: Moment) {

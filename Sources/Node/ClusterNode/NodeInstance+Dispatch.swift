@@ -103,7 +103,7 @@ extension NodeInstance {
     /// abandoned deletion, and the repairs between groups after a recovery. Call it about once a
     /// second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
-        guard isReady, !isFenced, stopping == nil, tables.isFormatServed else { return }
+        guard isConfirmed, stopping == nil, tables.isFormatServed else { return }
         // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
         // of most nodes have reached, beyond which no purge may go.
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))

@@ -19,8 +19,6 @@ extension NodeInstance {
     public var durableFrame: UInt64 { storage.durableFrame }
     /// The last frame of the peer's log that this node has heard of.
     public func heardFrame(of node: NodeID) -> UInt64? { rollback.remembered(of: node)?.mark.frame }
-    /// Whether the node may vote and acknowledge log entries in Raft.
-    public var takesPart: Bool { isReady }
 
     /// The map by which this node routes requests about chats.
     public var partitions: PartitionMap { tables.partitions }

@@ -107,6 +107,6 @@ extension NodeInstance {
 
     /// It changes nothing, but is `mutating` so that the compiler does not copy the node.
     private mutating func mayReadLocally() -> Bool {
-        isReady && !work.isFull && !storage.watch.areReadsUnhealthy
+        takesPart && !work.isFull && !storage.watch.areReadsUnhealthy
     }
 }

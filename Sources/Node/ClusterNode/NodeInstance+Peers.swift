@@ -229,7 +229,7 @@ extension NodeInstance {
     // MARK: The node list
 
     /// Whether this node's tables are known to be up to date.
-    var isCurrent: Bool { isReady && !isFenced && tables.areComplete }
+    var isCurrent: Bool { isConfirmed && tables.areComplete }
 
     /// The node has learned a part of its cluster's id that it lacked.
     private mutating func follow(_ id: ClusterID, at moment: Moment) {

@@ -22,7 +22,7 @@ extension NodeInstance {
     /// A starting node must not vote or answer until it is ready: its log is synced, and it has
     /// checked that its disk was not rolled back. So most events are dropped until then.
     mutating func drive(_ group: ReplicaGroupID, _ event: ReplicaEvent, at moment: Moment) {
-        var isAllowed = isReady || event.isAllowedBeforeReady
+        var isAllowed = takesPart || event.isAllowedBeforeReady
         if isPlanted(.takesPartBeforeReady) { isAllowed = true }
         guard isAllowed else { return }
         replicas.handle(event, in: group, at: moment.monotonic)

@@ -156,7 +156,7 @@ extension NodeInstance {
                 handleRequest(request, from: node, at: moment)
             } else if peers.isOpen(node, .bulk) {
                 // The read has begun by now, so the replica's present state counts for it.
-                if request.kind.isRead, tables.format.has(.confirmingQueries), isReady {
+                if request.kind.isRead, tables.format.has(.confirmingQueries), takesPart {
                     request.confirmation = replicas.confirmation(of: node, in: request.group)
                 }
                 peers.send(request, to: node)
@@ -195,7 +195,7 @@ extension NodeInstance {
             node == plan.node && request.group == GroupNumbers.coordination
             && request.kind == .query
         let isLeader =
-            isReady && (stopping == nil || isOwnTreeRead) && replicas.isLeader(of: request.group)
+            takesPart && (stopping == nil || isOwnTreeRead) && replicas.isLeader(of: request.group)
             && mayLead(request.group)
         let refusal =
             isLeader && !request.kind.isRead

@@ -47,7 +47,7 @@ extension NodeInstance {
     /// Has the replicas save snapshots, so that the next start has little of the log to replay. It
     /// does not if the disk is short of space.
     private mutating func keepSnapshotsBeforeStop(at moment: Moment) {
-        guard isReady, storage.level == .ample else { return }
+        guard takesPart, storage.level == .ample else { return }
         for group in replicas.groups { drive(group, .stopBegan, at: moment) }
     }
 

@@ -103,9 +103,16 @@ public struct NodeInstance: Sendable {
     /// Observations from code that has no array of directives at hand. `dispatch` passes them on.
     var observations: [Observation] = []
 
+    // Readiness is no single phase: a node can be fenced and stopping, or can stop before its log
+    // is recovered. These are the combinations. None is inlined, which could copy the whole node.
+
     /// Whether the node may vote and acknowledge: its recovered log is durable again, and no peer
     /// remembers a longer one.
-    @inline(never) var isReady: Bool { storage.isRecovered && rollback.takesPart }
+    @inline(never) public var takesPart: Bool { storage.isRecovered && rollback.takesPart }
+    /// Whether the node takes part, and is not stopping.
+    @inline(never) var isRunning: Bool { takesPart && stopping == nil }
+    /// Whether the node takes part, and is not fenced.
+    @inline(never) var isConfirmed: Bool { takesPart && !isFenced }
 
     /// The operations on this node's disk that have made no progress for too long.
     public var diskStalls: [DiskStall] { storage.watch.stalls }
@@ -334,7 +341,6 @@ public struct NodeInstance: Sendable {
 
     @inline(__always)
     private func forEachDeadline(_ consider: (_ name: StaticString, Instant?) -> Void) {
-        let isReady = isReady
         consider("disk", storage.watch.nextCheck)
         consider("peers", peers.nextDeadline)
         consider("rollback", rollback.nextDeadline)
@@ -342,13 +348,13 @@ public struct NodeInstance: Sendable {
         consider("history", history.nextDeadline)
         consider("backup", backup.nextDeadline)
         consider("log report", rollback.nextReport)
-        consider("replicas", isReady ? replicas.nextDeadline : nil)
+        consider("replicas", takesPart ? replicas.nextDeadline : nil)
         consider("snapshots", replicas.nextPieceDeadline)
         consider("router", router.nextDeadline)
         if localReads.read({ $0.hasCollected }) { consider("reads", Instant(nanoseconds: 0)) }
         consider("gateway", gateway.read { $0.nextDeadline })
         // Without a replica of the tree, these components have no deadlines.
-        if isReady, replicas.hasTree {
+        if takesPart, replicas.hasTree {
             consider("coordination", coordination?.nextDeadline)
             consider("session", coordination?.session.nextDeadline)
             consider("controller", controller?.read { $0.nextDeadline })
@@ -362,18 +368,18 @@ public struct NodeInstance: Sendable {
         // An answer at the end of an iteration may have led to another request, which needs another
         // iteration at once. An overloaded replica would only refuse it again, so that request
         // waits for the next event or heartbeat.
-        if isReady, replicas.isAsked, !replicas.isOverloaded {
+        if takesPart, replicas.isAsked, !replicas.isOverloaded {
             consider("requests", Instant(nanoseconds: 0))
         }
         consider("account requests", accountRequests.nextDeadline)
         consider("outbox", outboxes.nextDeadline)
         consider("cross-partition commands", crossPartitionDispatcher.nextDeadline)
         // `plan.membershipGroup` would copy the whole plan in each iteration of the event loop.
-        if isReady, !isFenced, plan.groups.contains(where: { $0.kind == .membership }) {
+        if isConfirmed, plan.groups.contains(where: { $0.kind == .membership }) {
             consider("revocations", revocations.nextDeadline)
         }
         consider("delivery", delivery.nextDeadline)
-        consider("leaderships", isReady && stopping == nil ? reconciler.read { $0.nextCheck } : nil)
+        consider("leaderships", isRunning ? reconciler.read { $0.nextCheck } : nil)
         consider("changes", reconciler.read { $0.changes.nextDeadline })
         consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)

@@ -204,7 +204,7 @@ extension NodeInstance {
     private mutating func serve(
         _ request: BackupRequest, for connection: ConnectionID, at moment: Moment
     ) {
-        let facts = BackupSource.Facts(isRegistered: isReady && !isFenced, led: ledGroups)
+        let facts = BackupSource.Facts(isRegistered: isConfirmed, led: ledGroups)
         backup.serve(request, for: connection, facts, history, replicas, at: moment.monotonic)
         history.isMergingPaused = backup.isOpen
     }

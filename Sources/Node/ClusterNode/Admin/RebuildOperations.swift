@@ -111,7 +111,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         guard group != GroupNumbers.coordination else {
             return refuse(409, "coordination_group", LostGroup.adviceForCoordination)
         }
-        guard node.isReady, !node.isFenced, node.stopping == nil else {
+        guard node.isConfirmed, node.stopping == nil else {
             let message = "\(own) is not registered: the coordination group needs its quorum first"
             return refuse(409, "not_registered", message)
         }

@@ -21,7 +21,7 @@ extension NodeInstance {
         // The node serves no clients while the cluster format is older than `oldestServed`. Check
         // the format on the disk, not that in the tables, so that a restarted node without a quorum
         // still answers ZooKeeper's health check `ruok`.
-        if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
+        if replicas.hasTree, isRunning, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
             coordination?.reject(connection)
@@ -34,7 +34,7 @@ extension NodeInstance {
     }
 
     mutating func coordinationTimeDidAdvance(at moment: Moment) {
-        guard isReady else { return }
+        guard takesPart else { return }
         recordCoordinationLeader(at: moment)
         if replicas.hasReplica(of: GroupNumbers.coordination) {
             carryOutSession(coordination?.advanceSession(to: moment.monotonic), at: moment)
@@ -319,7 +319,7 @@ extension NodeInstance {
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,
-            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination)
+            isLeading: takesPart && replicas.isLeader(of: GroupNumbers.coordination)
                 && !RecoveredTree.awaitsRepair(in: replicas),
             stop: stopping == nil
                 ? nil

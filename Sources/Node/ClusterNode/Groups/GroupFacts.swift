@@ -24,7 +24,7 @@ struct GroupFacts: Sendable {
         let groupsInFile: [GroupPlan]
         /// Whether the node may vote and acknowledge: it has recovered its log, and no peer
         /// remembers a longer one.
-        let isReady: Bool
+        let takesPart: Bool
         let isStopping: Bool
         let isFenced: Bool
         /// False while the cluster's format is too old for this program to serve, or not read yet.
@@ -39,7 +39,7 @@ struct GroupFacts: Sendable {
         let diskIsSlowAfter: Instant?
 
         init(
-            _ plan: NodePlan, tables: ClusterTables, storage: NodeStorage, isReady: Bool,
+            _ plan: NodePlan, tables: ClusterTables, storage: NodeStorage, takesPart: Bool,
             isStopping: Bool, isFenced: Bool
         ) {
             id = plan.node
@@ -47,7 +47,7 @@ struct GroupFacts: Sendable {
             isClusterLarge = clusterNodes.count > plan.settings.peering.smallClusterNodesMaximum
             (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
             groupsInFile = plan.groups
-            self.isReady = isReady
+            self.takesPart = takesPart
             self.isStopping = isStopping
             self.isFenced = isFenced
             isFormatServed = tables.isFormatServed
@@ -61,8 +61,8 @@ struct GroupFacts: Sendable {
         /// Whether the node may lead groups other than `g0`. A fenced node may not, because it may
         /// have missed that an operator has recovered the group without it: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
-        /// Whether the node has finished starting and is not stopping.
-        var isRunning: Bool { isReady && !isStopping }
+        /// Whether the node takes part, and is not stopping.
+        var isRunning: Bool { takesPart && !isStopping }
     }
 
     let id: ReplicaGroupID
@@ -143,7 +143,7 @@ struct GroupFacts: Sendable {
     init(of group: ReplicaGroupID, on instance: borrowing NodeInstance) {
         let node = Node(
             instance.plan, tables: instance.tables, storage: instance.storage,
-            isReady: instance.isReady, isStopping: instance.stopping != nil,
+            takesPart: instance.takesPart, isStopping: instance.stopping != nil,
             isFenced: instance.isFenced)
         self.init(
             of: group, on: node, replicas: instance.replicas, tables: instance.tables,

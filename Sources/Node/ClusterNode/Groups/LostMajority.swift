@@ -37,7 +37,7 @@ import Replication
 enum LostMajority {
     /// If the tables have a recovery that this node's replica does not know yet, tells the replica.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
-        guard group.node.isReady, let recovery = group.recovery, let raft = group.raft,
+        guard group.node.takesPart, let recovery = group.recovery, let raft = group.raft,
             recovery.era > raft.era
         else { return [] }
         // Only the chosen replica goes on, and only if it is not empty (`isPassive`).

@@ -20,7 +20,7 @@ extension NodeInstance {
     /// Several other checks that are due once a second run here too, such as that for an upgrade.
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
-        guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
+        guard isRunning, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
         repairRecoveredTree(at: moment)
         recoverCoordinationIfDue(at: moment)
         upgradeIfDue(at: moment)

@@ -15,7 +15,7 @@ extension NodeInstance {
     /// when it has all attachment parts on its disk again, so that its group can stop using the
     /// bucket. Call it about once a second.
     mutating func maintainBucket(at moment: Moment) {
-        guard isReady, tables.isFormatServed else { return }
+        guard takesPart, tables.isFormatServed else { return }
         advanceBucket(at: moment)
         guard stopping == nil else { return }
         let mayDelete = !backup.isOpen

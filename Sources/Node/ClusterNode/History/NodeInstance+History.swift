@@ -97,7 +97,7 @@ extension NodeInstance {
     mutating func readOwnPart(
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
-        guard case .attachment(.bytes) = query, isReady, !work.isFull,
+        guard case .attachment(.bytes) = query, takesPart, !work.isFull,
             !storage.watch.areReadsUnhealthy,
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
@@ -186,7 +186,7 @@ extension NodeInstance {
     mutating func maintainHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         rebuilder.call { $0.timeDidAdvance(to: now) }
-        guard isReady else { return }
+        guard takesPart else { return }
         storage.renewLog(afterErasures: replicas.takeErasures(), at: now, plan.settings.history)
         storage.renewLog(duringPurges: history.isPurging, at: now, plan.settings.history)
         history.follow(replicas.groups, tables: tables, replicas: replicas)

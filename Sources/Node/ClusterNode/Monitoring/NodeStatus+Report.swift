@@ -66,7 +66,7 @@ extension NodeStatus.State {
             self = .stopping
             return
         }
-        guard node.isReady, node.acceptsClients, !node.replicas.hasStopped,
+        guard node.takesPart, node.acceptsClients, !node.replicas.hasStopped,
             node.replicas.reachesAccounts(in: node.tables, from: node.plan, node.router, node.peers)
         else {
             self = .starting

@@ -157,7 +157,7 @@ extension NodeInstance {
     /// Lets the node begin to take part in its groups, once its log is durable and no peer
     /// remembers a longer one.
     mutating func beginIfReady(at moment: Moment) {
-        guard isReady else { return }
+        guard takesPart else { return }
         history.begin(at: moment.monotonic)
         recoverCoordinationIfOrdered(at: moment)
         advanceTime(to: moment)
@@ -171,7 +171,7 @@ extension NodeInstance {
         guard let changes = storage.watch.check(at: moment.monotonic) else { return }
         observations += changes.map(Observation.disk)
         followDelays(at: moment.monotonic)
-        if isReady, stopping == nil {
+        if isRunning {
             storage.probeIfIdle(at: moment.monotonic)
             if storage.watch.wantsReadProbe { history.probeDisk() }
             storage.confirmIfIdle(at: moment.monotonic)
