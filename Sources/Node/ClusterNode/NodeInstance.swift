@@ -203,57 +203,6 @@ public struct NodeInstance: Sendable {
         keepFence(at: moment)
     }
 
-    mutating func advanceTime(to moment: Moment) {
-        let now = moment.monotonic
-        let isMaintenanceDue = storage.watch.nextCheck <= now
-        watchDisk(at: moment)
-        peers.timeDidAdvance(to: moment)
-        rollback.timeDidAdvance(to: now)
-        // Ask to join the cluster, or look for a peer.
-        callIfNeeded(at: now)
-        history.timeDidAdvance(to: now)
-        backup.timeDidAdvance(to: now)
-        // History files are not merged while a backup reads them. This is a flag and not an
-        // argument, because almost every event of the store may begin a merge.
-        history.isMergingPaused = backup.isOpen
-        sendLogReports(at: moment)
-        // Pass on the received pieces of snapshots that have waited for disk space.
-        for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
-        for group in replicas.takeDueGroups(at: now) { drive(group, .timeAdvanced, at: moment) }
-        router.timeDidAdvance(to: now)
-        gateway.call { $0.timeDidAdvance(to: moment, into: &$1) }
-        coordinationTimeDidAdvance(at: moment)
-        chatRequests.timeDidAdvance(to: now)
-        release(blockChecks.takeLate(at: now), at: moment)
-        advanceHooks(to: moment)
-        accountRequests.timeDidAdvance(to: now, tables.accounts)
-        outboxes.timeDidAdvance(to: now)
-        crossPartitionDispatcher.timeDidAdvance(to: now)
-        revocationsTimeDidAdvance(at: moment)
-        if let milliseconds = peers.clockDeviation(at: moment) {
-            observations.append(.clockOff(milliseconds: milliseconds))
-        }
-        reconcileGroups(at: moment)
-        answerOperators(reconciler.call { $0.changes.timeDidAdvance(to: now) })
-        expireTreeReads(at: now)
-        endLateGatherings(at: moment)
-        admin.call { $0.timeDidAdvance(to: now) }
-        tellGatewayReadiness()
-        renewSubscriptions(at: now)
-        if isMaintenanceDue { runMaintenance(at: moment) }
-        leaveIfDue(at: moment)
-    }
-
-    /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own. It
-    /// does not wait for a new measurement of the free disk space, which may fail or hang.
-    private mutating func runMaintenance(at moment: Moment) {
-        maintainHistory(at: moment.monotonic)
-        startSweepsAndRepairs(at: moment)
-        beginSplitTrialIfDue()
-        maintainBucket(at: moment)
-        reportPurgeIfFinished()
-    }
-
     /// Ends an iteration of the event loop (a turn): proposes the collected commands, sends the
     /// frames and writes the log.
     ///
@@ -321,70 +270,5 @@ public struct NodeInstance: Sendable {
     private mutating func flushPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         peers.flush(durableFrame: storage.durableFrame, at: moment)
         if peers.hasDirectives { dispatch(at: moment, into: &directives) }
-    }
-
-    /// The earliest moment at which time alone changes something.
-    public var nextDeadline: Instant? {
-        var earliest: Instant?
-        forEachDeadline { _, deadline in earliest = Instant.earliest(earliest, deadline) }
-        return earliest
-    }
-
-    /// The next deadline of each component, as text for debugging.
-    public var deadlines: String {
-        var parts: [String] = []
-        forEachDeadline { name, deadline in
-            if let deadline { parts.append("\(name) \(deadline)") }
-        }
-        return parts.joined(separator: ", ")
-    }
-
-    @inline(__always)
-    private func forEachDeadline(_ consider: (_ name: StaticString, Instant?) -> Void) {
-        consider("disk", storage.watch.nextCheck)
-        consider("peers", peers.nextDeadline)
-        consider("rollback", rollback.nextDeadline)
-        consider("roster", stopping == nil ? roster.read { $0.nextDeadline } : nil)
-        consider("history", history.nextDeadline)
-        consider("backup", backup.nextDeadline)
-        consider("log report", rollback.nextReport)
-        consider("replicas", takesPart ? replicas.nextDeadline : nil)
-        consider("snapshots", replicas.nextPieceDeadline)
-        consider("router", router.nextDeadline)
-        if localReads.read({ $0.hasCollected }) { consider("reads", Instant(nanoseconds: 0)) }
-        consider("gateway", gateway.read { $0.nextDeadline })
-        // Without a replica of the tree, these components have no deadlines.
-        if takesPart, replicas.hasTree {
-            consider("coordination", coordination?.nextDeadline)
-            consider("session", coordination?.session.nextDeadline)
-            consider("controller", controller?.read { $0.nextDeadline })
-        }
-        if !isFenced {
-            consider("fence", Fence.deadline(confirmedUntil: coordination?.session.confirmedUntil))
-        }
-        consider("chat requests", chatRequests.nextDeadline)
-        consider("blocks", blockChecks.nextDeadline)
-        consider("hooks", hooks.nextDeadline)
-        // An answer at the end of an iteration may have led to another request, which needs another
-        // iteration at once. An overloaded replica would only refuse it again, so that request
-        // waits for the next event or heartbeat.
-        if takesPart, replicas.isAsked, !replicas.isOverloaded {
-            consider("requests", Instant(nanoseconds: 0))
-        }
-        consider("account requests", accountRequests.nextDeadline)
-        consider("outbox", outboxes.nextDeadline)
-        consider("cross-partition commands", crossPartitionDispatcher.nextDeadline)
-        // `plan.membershipGroup` would copy the whole plan in each iteration of the event loop.
-        if isConfirmed, plan.groups.contains(where: { $0.kind == .membership }) {
-            consider("revocations", revocations.nextDeadline)
-        }
-        consider("delivery", delivery.nextDeadline)
-        consider("leaderships", isRunning ? reconciler.read { $0.nextCheck } : nil)
-        consider("changes", reconciler.read { $0.changes.nextDeadline })
-        consider("admin", admin.read { $0.nextDeadline })
-        consider("tree reads", treeReads.nextDeadline)
-        consider("gatherings", monitor.read { $0.gatherings.nextDeadline })
-        consider("scrapes", monitor.read { $0.scrapes.nextDeadline })
-        consider("stop", nextStopDeadline)
     }
 }
