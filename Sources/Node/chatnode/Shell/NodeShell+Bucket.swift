@@ -6,12 +6,11 @@ import SystemIO
 
 /// Runs the node's requests to the S3 bucket, which stores old attachments, on a worker thread.
 extension NodeShell {
-    /// The first request starts the thread, so a cluster without a bucket has none.
-    func askBucket(_ request: ObjectRequest, for work: WorkID) {
-        if bucketWorker == nil, let obstacle = startBucketWorker() {
-            messages.post(.workCompleted(work, .bucket(.failure(obstacle))))
-        }
-        bucketWorker?.tasks.post(.perform(work, request))
+    /// The first request starts the thread, so a cluster without a bucket has none. If the thread
+    /// cannot start, `work` fails.
+    func startBucketWorkerIfNeeded(for work: WorkID) {
+        guard workers.bucketWorker == nil, let obstacle = startBucketWorker() else { return }
+        messages.post(.workCompleted(work, .bucket(.failure(obstacle))))
     }
 
     /// Returns why the thread cannot start; nil if it has started.
@@ -28,7 +27,7 @@ extension NodeShell {
                 timeout: configuration.settings.node.bucket.requestTimeout, proxy: settings.proxy,
                 plainText: settings.plainText, results: messages)
             _ = try WorkerThread.start(name: "bucket", worker)
-            (bucketWorker, descriptors) = (worker, budget)
+            (workers.bucketWorker, descriptors) = (worker, budget)
             return nil
         } catch {
             return "the node cannot start its thread for the bucket: \(error)"

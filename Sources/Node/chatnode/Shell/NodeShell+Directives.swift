@@ -1,10 +1,7 @@
 import Base
-import ClientOperations
 import ClusterNode
 import Glibc
-import Hooks
 import Monitoring
-import PushWire
 import Settings
 import SystemIO
 
@@ -20,9 +17,7 @@ extension NodeShell {
             directiveBuffers.giveBack(batch)
             flushDirty()
         }
-        // A worker frees these large values. It gets them only now, when no directive refers to
-        // them any more, so that the last reference is the worker's.
-        if !releases.isEmpty { encoding.tasks.post(taking: &releases) }
+        workers.postReleases()
         disk.writeLog()
     }
 
@@ -47,29 +42,8 @@ extension NodeShell {
             if lane == .bulk { disk.keepParts(in: DataFolder.Layout(node.diskFormat)) }
             disk.schedule(storage, on: lane)
         case .work(let work, let request):
-            let task = ComputeWorker.Task(work: work, request: request)
-            switch request {
-            case .hash, .verify: hashing.begin(task)
-            case .encode, .restore: encoding.tasks.post(task)
-            case .release: releases.append(task)
-            case .makeSuccessor: splitting.tasks.post(task)
-            case .diagnose: diagnosing.tasks.post(task)
-            case .history(let step): history.begin(work, step)
-            case .bucket(let request): askBucket(request, for: work)
-            case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
-            case .checkMessage(let post):
-                guard let checkWorker else { unreachable("no hook checks messages") }
-                checkWorker.tasks.post((work, post))
-            case .check(let check): issuers[check.issuer]?.begin(work, check)
-            case .push(let notice):
-                guard let worker = pushWorkers[notice.provider.rawValue] else {
-                    unreachable("\(notice.provider) is off")
-                }
-                worker.tasks.post((work, notice))
-            case .mail(let mail):
-                guard let mailWorker else { unreachable("mail is off") }
-                mailWorker.tasks.post((work, mail))
-            }
+            if case .bucket = request { startBucketWorkerIfNeeded(for: work) }
+            workers.begin(work, request)
         case .observe(let observation): printer.print(observation)
         // The exit statuses are those of sysexits.h: 70 for an internal failure, and 78 for a
         // configuration that cannot work.

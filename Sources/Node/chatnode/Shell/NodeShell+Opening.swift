@@ -110,15 +110,15 @@ extension NodeShell {
     /// each node leave fewer for clients.
     func locatePeers(_ addresses: SortedMap<NodeID, String>) {
         peers.follow(addresses)
-        descriptors = descriptorBudget(bucketsCount: bucketWorker == nil ? 0 : 1)
+        descriptors = descriptorBudget(bucketsCount: workers.bucketWorker == nil ? 0 : 1)
     }
 
     func descriptorBudget(bucketsCount: Int) -> DescriptorBudget {
         DescriptorBudget(
             limit: descriptors.limit, otherNodes: peers.nodesCount - 1,
             hooks: configuration.settings.node.hooks,
-            providersCount: pushWorkers.count, issuersCount: issuers.count,
-            mailServersCount: mailWorker == nil ? 0 : 1,
+            providersCount: workers.pushWorkers.count, issuersCount: workers.issuers.count,
+            mailServersCount: workers.mailWorker == nil ? 0 : 1,
             mailboxesCount: settings.threads.descriptorsCount, bucketsCount: bucketsCount)
     }
 

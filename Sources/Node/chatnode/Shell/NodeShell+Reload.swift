@@ -22,7 +22,7 @@ extension NodeShell {
     /// addresses of other nodes and the bucket's access key take effect at once, and
     /// `trustedNetworks` for new connections. Everything else takes effect at the next start.
     func readConfigurationAgain() {
-        bucketWorker?.tasks.post(.readKeyAgain)
+        workers.bucketWorker?.tasks.post(.readKeyAgain)
         let file: NodeFile
         do throws(ConfigurationFailure) {
             file = try NodeFile(of: settings.node, startingAt: settings.configurationFile)

@@ -74,27 +74,8 @@ final class NodeShell {
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
     var threads: ConnectionThreads
-    var hashing: HashingWorkers
-    /// The thread that encodes, restores and frees snapshots.
-    let encoding: ComputeWorker
-    /// The thread for splits. Clients wait during a split, so it has its own thread at normal
-    /// priority.
-    let splitting: ComputeWorker
-    /// The thread that decodes the nodes' status reports. Alerts matter most on a busy node, so
-    /// this work too has its own thread at normal priority.
-    let diagnosing: ComputeWorker
-    var history: HistoryThreads
+    var workers: Workers
     private let watchdog: Watchdog
-    /// By the names of their hooks.
-    var hooks = SortedMap<String, HookWorker>()
-    var checkWorker: CheckWorker?
-    /// By the names of their providers.
-    var pushWorkers = SortedMap<String, PushWorker>()
-    var mailWorker: MailWorker?
-    /// Nil until the first request to a bucket.
-    var bucketWorker: BucketWorker?
-    /// By the names of their issuers.
-    var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile
     /// How much later than its deadline a timer may fire.
     private let timerSlack: Duration
@@ -104,10 +85,6 @@ final class NodeShell {
     var descriptors: DescriptorBudget
     var directives: [NodeDirective] = []
     var directiveBuffers = DoubleBuffer<NodeDirective>()
-    /// Large values for a worker to free. They are sent only when no directive refers to them any
-    /// more. Otherwise a quick worker would leave the last reference, and so the work, to this
-    /// thread.
-    var releases: [ComputeWorker.Task] = []
     /// The clients and the peers that have new bytes to write.
     var dirty: [ShellConnection] = []
     var dirtyPeers: [ShellConnection] = []
@@ -187,26 +164,7 @@ final class NodeShell {
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)
             threads = try ConnectionThreads(settings.threads, results: messages)
-            let hasher = try PasswordHasher(cost: settings.passwordCost)
-            hashing = try HashingWorkers(
-                count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
-                results: messages)
-            encoding = try ComputeWorker(hasher: hasher, results: messages)
-            splitting = try ComputeWorker(hasher: hasher, results: messages)
-            diagnosing = try ComputeWorker(hasher: hasher, results: messages)
-            history = try HistoryThreads(
-                in: settings.dataDirectory, settings: plan.settings.history, results: messages)
-            (hooks, checkWorker) = try Self.hookWorkers(of: plan, settings, results: messages)
-            if let server = settings.mail { mailWorker = try MailWorker(server, results: messages) }
-            for source in settings.issuers {
-                issuers[source.name] = try IssuerWorker(
-                    source, proxy: settings.proxy, results: messages)
-            }
-            for credentials in settings.push {
-                pushWorkers[credentials.provider.rawValue] = try PushWorker(
-                    credentials, connectionsMaximum: descriptors.pushConnectionsMaximum,
-                    proxy: settings.proxy, plainText: settings.plainText, results: messages)
-            }
+            workers = try Workers(plan: plan, settings: settings, results: messages)
         } catch {
             throw .system(error)
         }
@@ -226,29 +184,6 @@ final class NodeShell {
             try Listener(port, on: address)
         }
         knowsFormat = node.beganInFoundedCluster
-    }
-
-    private static func hookWorkers(
-        of plan: NodePlan, _ settings: ShellSettings, results: Mailbox<ShellMessage>
-    ) throws(SystemCallFailure) -> (SortedMap<String, HookWorker>, CheckWorker?) {
-        var hooks = SortedMap<String, HookWorker>()
-        var checkWorker: CheckWorker?
-        for hook in plan.settings.hooks {
-            guard let key = plan.secrets.hooks[hook.name] else {
-                unreachable("hook \(hook.name) has no key")
-            }
-            let nextKey = plan.secrets.nextHooks[hook.name]
-            if let check = hook.check, let curl = settings.curl {
-                checkWorker = try CheckWorker(
-                    timeout: check.timeout, key: key, nextKey: nextKey, curl: curl,
-                    settings: settings, results: results)
-            } else {
-                hooks[hook.name] = try HookWorker(
-                    key: key, nextKey: nextKey, library: hook.address.usesTLS ? settings.tls : nil,
-                    proxy: settings.proxy, plainText: settings.plainText, results: results)
-            }
-        }
-        return (hooks, checkWorker)
     }
 
     /// Creates the data directory if it is missing, and keeps every other process out of it.
@@ -340,24 +275,7 @@ final class NodeShell {
         try poll.add(messages.wakeUp, key: Key.mailbox, for: .reading)
         try poll.add(signals, key: Key.signals, for: .reading)
         try threads.start()
-        try hashing.start()
-        _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
-        _ = try WorkerThread.start(name: "splitting", splitting)
-        _ = try WorkerThread.start(name: "diagnosing", diagnosing)
-        try history.start()
-        for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
-        if let checkWorker { _ = try WorkerThread.start(name: "check", checkWorker) }
-        for worker in issuers.values { _ = try WorkerThread.start(name: "issuer", worker) }
-        // These threads exchange OAuth authorization codes for tokens.
-        for worker in issuers.values.compactMap(\.codes) {
-            _ = try WorkerThread.start(name: "codes", worker)
-        }
-        if let mailWorker { _ = try WorkerThread.start(name: "mail", mailWorker) }
-        // These threads have low priority: notifications come in bursts, and sends must not wait
-        // for their encryption.
-        for (name, worker) in pushWorkers {
-            _ = try WorkerThread.start(name: name, urgency: .patient, worker)
-        }
+        try workers.start()
         _ = try WorkerThread.start(name: "files", fileWatch.worker)
         try disk.start()
         _ = try WorkerThread.start(name: "watchdog", watchdog)
@@ -485,8 +403,7 @@ final class NodeShell {
             case .failure(let failure): printer.print(ShellObservation.usageUnreadable(failure))
             }
         case .workCompleted(let work, let result):
-            hashing.finished(work)
-            history.finished(work)
+            workers.finished(work)
             handle(.workCompleted(work, result))
         case .connectionsReturned(let outcomes): takeBack(outcomes)
         case .hashingFailed(let work, let failure):
