@@ -106,6 +106,19 @@ extension ChatState {
         return recordReply(message, in: thread, under: rules)
     }
 
+    /// Why the member may not add a message with this text at log time `now`; nil if they may.
+    /// Every rule on a message's sender or text belongs here, because the fast path for a
+    /// `PlainPost` does not call `check`.
+    ///
+    /// - Parameter member: nil for a sender whom the rules of the group chat do not restrict.
+    @inline(__always)
+    private func refusalToPost(
+        text: UnsafeRawBufferPointer, by member: Int?, at now: WallTime, under rules: MessageRules
+    ) -> MessageRefusal? {
+        if let member, let ban = refusalToWrite(by: member, at: now, isMessage: true) { return ban }
+        return Self.refusal(ofText: text, under: rules)
+    }
+
     /// Checks a message with a new id. Returns its thread, if it is a reply.
     ///
     /// - Parameter member: nil for a server key, which the rules of the group chat do not restrict.
@@ -115,11 +128,11 @@ extension ChatState {
     ) throws(MessageRefusal) -> OpenThread? {
         // In an encrypted chat, members who may not write must still send MLS commits and
         // proposals, to renew their keys or to leave.
-        if let member, !post.isHandshake,
-            let ban = refusalToWrite(by: member, at: now, isMessage: true)
-        {
-            throw ban
+        let writer: Int? = post.isHandshake ? nil : member
+        let ban: MessageRefusal? = post.body.text.withUnsafeBytes {
+            refusalToPost(text: $0, by: writer, at: now, under: rules)
         }
+        if let ban { throw ban }
         // The thread is checked before `replyTo`, because clients may name the thread's first
         // message there too.
         let thread = try openThread(
@@ -127,7 +140,7 @@ extension ChatState {
             knowing: (findings.target, findings.amendments), under: rules)
         var body = post.body
         if body.replyTo == thread?.first { body.replyTo = nil }
-        if let refusal = refusal(of: body, by: member, under: rules) { throw refusal }
+        if let refusal = refusalOfReferences(in: body, by: member) { throw refusal }
         if isEarly(post, at: now, knowing: findings) { throw .previousMissing }
         if let refusal = refusalOfContent(in: post, under: rules) { throw refusal }
         return thread
@@ -165,13 +178,12 @@ extension ChatState {
     ) -> MessageOutcome? {
         let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
         let time = entryTime(at: position.time)
-        guard post.text.count <= rules.limits.textScalarsMaximum,
-            rules.writingTime(ofEntryAt: time, now: position.time) == time,
+        guard rules.writingTime(ofEntryAt: time, now: position.time) == time,
             groupRules?.read({ $0.takesPlainMessages }) ?? true,
             recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
             let member = memberIndex(of: key.sender),
             case nil = key.id.refusal(at: position.time),
-            case nil = refusalToWrite(by: member, at: position.time, isMessage: true),
+            case nil = refusalToPost(text: post.text, by: member, at: position.time, under: rules),
             index.position(of: key, hash: hash, in: entries) == nil
         else { return nil }
         if let id = post.follows,
@@ -309,7 +321,26 @@ extension ChatState {
     func refusal(
         of body: MessageBody, by member: Int?, under rules: MessageRules
     ) -> MessageRefusal? {
-        if body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) { return .tooLong }
+        if let refusal = body.text.withUnsafeBytes({ Self.refusal(ofText: $0, under: rules) }) {
+            return refusal
+        }
+        return refusalOfReferences(in: body, by: member)
+    }
+
+    /// Why a message, an edit or an imported entry may not have this UTF-8 text; nil if it may.
+    @inline(__always)
+    static func refusal(
+        ofText text: UnsafeRawBufferPointer, under rules: MessageRules
+    ) -> MessageRefusal? {
+        let maximum: Int = rules.limits.textScalarsMaximum
+        // A scalar has at least one byte, so most texts need no counting.
+        guard text.count > maximum else { return nil }
+        let scalarsCount: Int = text.reduce(0) { $1 & 0xC0 == 0x80 ? $0 : $0 + 1 }
+        return scalarsCount > maximum ? .tooLong : nil
+    }
+
+    /// Checks the body's mention of everybody, and the message to which it replies.
+    private func refusalOfReferences(in body: MessageBody, by member: Int?) -> MessageRefusal? {
         if body.mentionsAll, kind == .group, let member, members[member].role == .member {
             return .notAllowed
         }
@@ -326,17 +357,5 @@ extension MessageBody {
         text == other.text && replyTo == other.replyTo && mentions == other.mentions
             && mentionsAll == other.mentionsAll && attachments.count == other.attachments.count
             && zip(attachments, other.attachments).allSatisfy { $0.utf8.elementsEqual($1.utf8) }
-    }
-}
-
-extension Bytes {
-    /// Whether this UTF-8 text has more than `maximum` Unicode scalars.
-    func scalarsCount(exceeds maximum: Int) -> Bool {
-        // A scalar has at least one byte, so most texts need no counting.
-        guard count > maximum else { return false }
-        let scalars = withUnsafeBytes { bytes in
-            bytes.reduce(0) { $1 & 0xC0 == 0x80 ? $0 : $0 + 1 }
-        }
-        return scalars > maximum
     }
 }

@@ -53,9 +53,10 @@ extension ChatState {
             return .refused(.invalidField("from"))
         }
         let lowest = member.map { lowestReadable(by: $0) } ?? SequenceNumber(1)
-        if imported.body.text.scalarsCount(exceeds: rules.limits.textScalarsMaximum) {
-            return .refused(.tooLong)
+        let refusalOfText: MessageRefusal? = imported.body.text.withUnsafeBytes {
+            Self.refusal(ofText: $0, under: rules)
         }
+        if let refusalOfText { return .refused(refusalOfText) }
         if let replyTo = imported.body.replyTo, replyTo < lowest || replyTo > head {
             return .refused(.invalidField("reply_to"))
         }

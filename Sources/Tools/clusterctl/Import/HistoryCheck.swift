@@ -3,13 +3,12 @@ import ChatExports
 import ChatTypes
 import ChatWire
 import Credentials
+import MembershipWire
 import Settings
 
 /// Checks the people, chats, entries and files of another messenger's export (its history) against
 /// the cluster's limits, before an import stores anything.
 struct HistoryCheck {
-    /// The most chats that one user can have. It is the same in every cluster.
-    private static let userChatsMaximum = 10_000
     /// A smaller file still takes this much of its owner's quota, in every cluster.
     private static let quotaBytesMinimum: Int64 = 64 << 10
 
@@ -63,8 +62,9 @@ struct HistoryCheck {
         }
         for member in chat.members {
             chatsCounts[member, default: 0] += 1
-            guard chatsCounts[member] ?? 0 <= Self.userChatsMaximum else {
-                throw chat.origin.failure("\(member) is in over \(Self.userChatsMaximum) chats")
+            let maximum: Int = MembershipBounds.chatsMaximum
+            guard chatsCounts[member] ?? 0 <= maximum else {
+                throw chat.origin.failure("\(member) is in over \(maximum) chats")
             }
         }
     }
