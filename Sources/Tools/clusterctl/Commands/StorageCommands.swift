@@ -10,17 +10,16 @@ struct StorageCommand: Command {
         columns: nodeColumns + replicaColumns + eventColumns,
         details: """
             Prints each node, each replica with history, and recent events about files. A flush
-            (SEALS) moves a group's entries from memory into an immutable history file (RUNS).
+            moves a group's entries from memory into an immutable history file.
             Names the nodes that do not answer. Exits with 3 if none answers.
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
             """)
 
-    /// The columns about history files. In their titles, a run is a history file and a seal is a
-    /// flush.
+    /// The columns about history files.
     private static let runColumns: [Table.Column] = [
         .init("SIZE", .right, means: "the size of the history files"),
-        .init("RUNS", .right, means: "their number"),
-        .init("SEALS", .right, means: "how many flushes there have been"),
+        .init("HISTORY FILES", .right, means: "their number"),
+        .init("FLUSHES", .right, means: "how many flushes there have been"),
     ]
     private static let mergeDebt = Table.Column(
         "MERGE DEBT", .right, means: "the size of the files that are due to be merged")
@@ -44,10 +43,11 @@ struct StorageCommand: Command {
             .init("OPEN", .right, means: "the size of the entries in memory, not yet flushed"),
             .init("CHATS", .right, means: "how many chats the group has"),
             .init(
-                "ROWS", .right, means: "the size of these chats' state, without their entries"),
-            .init("FILES", .right, means: "the size of the attachments"),
+                "CHAT STATE", .right, means: "the size of these chats' state, without their entries"
+            ),
+            .init("ATTACHMENTS", .right, means: "the size of the attachments"),
             .init(
-                "SHARED RUNS", .right,
+                "SHARED FILES", .right,
                 means: "history files from before a split that still have the other group's chats"),
         ]
     private static let eventColumns: [Table.Column] = [

@@ -65,16 +65,16 @@ struct StorageCommandTests {
         #expect(status == .good)
         #expect(
             output == """
-                NODE    SIZE  RUNS  SEALS  MERGE DEBT  CACHE HITS  SCRUB  SCRUBS  DAMAGED  REPAIRED  PEER READS              FREE
-                n1    6.0MiB     4     18          0B           -      -       0        0         0           0  3.0GiB of 8.0GiB
-                n2         -     -      -           -           -      -       -        -         -           -                 -
-                n3    6.0MiB     4     18      2.0KiB       75.0%  10.0%       4        2         1           7  3.0GiB of 8.0GiB
+                NODE    SIZE  HISTORY FILES  FLUSHES  MERGE DEBT  CACHE HITS  SCRUB  SCRUBS  DAMAGED  REPAIRED  PEER READS              FREE
+                n1    6.0MiB              4       18          0B           -      -       0        0         0           0  3.0GiB of 8.0GiB
+                n2         -              -        -           -           -      -       -        -         -           -                 -
+                n3    6.0MiB              4       18      2.0KiB       75.0%  10.0%       4        2         1           7  3.0GiB of 8.0GiB
 
-                GROUP  NODE    SIZE  RUNS  SEALS  UNWRITTEN  MISSING  MERGE DEBT  OPEN  CHATS  ROWS  FILES  SHARED RUNS
-                g100   n1    3.0MiB     2      9          0        0          0B  512B     10  660B     0B            0
-                g100   n3    3.0MiB     2      9          1        0          0B  512B     10  660B     0B            0
-                g101   n1    3.0MiB     2      9          0        0          0B  512B     10  660B     0B            0
-                g101   n3    3.0MiB     2      9          0        8      2.0KiB  512B     10  660B     0B            0
+                GROUP  NODE    SIZE  HISTORY FILES  FLUSHES  UNWRITTEN  MISSING  MERGE DEBT  OPEN  CHATS  CHAT STATE  ATTACHMENTS  SHARED FILES
+                g100   n1    3.0MiB              2        9          0        0          0B  512B     10        660B           0B             0
+                g100   n3    3.0MiB              2        9          1        0          0B  512B     10        660B           0B             0
+                g101   n1    3.0MiB              2        9          0        0          0B  512B     10        660B           0B             0
+                g101   n3    3.0MiB              2        9          0        8      2.0KiB  512B     10        660B           0B             0
 
                 TIME                      NODE  FILE             EVENT
                 1970-01-01T00:00:01.000Z  n3    history-100-1-8  damaged
