@@ -30,4 +30,11 @@ extension MembershipQuery {
     public static func chatList(of user: UserID) -> MembershipQuery {
         .chatList(user: user, since: LogIndex(.max))
     }
+
+    /// For a caller that needs only the number and the partitions of the user's chats. The answer
+    /// leaves out the user's chat settings and blocks if the format allows that.
+    public static func partitions(of user: UserID, in format: ClusterFormat) -> MembershipQuery {
+        let known: KnownSettings? = format.has(.knownSettings) ? KnownSettings.unwanted : nil
+        return .chatList(user: user, since: LogIndex(.max), known: known)
+    }
 }

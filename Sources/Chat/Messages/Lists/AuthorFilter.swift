@@ -1,8 +1,11 @@
 internal import Base
 
-/// A Bloom filter of the users whose blocking can change a member's unread count in a chat, or the
-/// chat's place in that member's list. It must have each author about whom `Concerns` asks for
-/// these.
+/// A Bloom filter of the authors whose block can change a member's unread count in a chat, or the
+/// chat's place in that member's list. After a block or an unblock, a cached list recalculates only
+/// the chats whose filter may contain that user.
+///
+/// If `Concerns.unreadMessages`, `newestUnread` or `active` checks an author for a block, `init`
+/// must insert that author. Otherwise a cached count stays wrong until the chat changes.
 struct AuthorFilter: Sendable {
     private var bits: UInt64 = 0
 

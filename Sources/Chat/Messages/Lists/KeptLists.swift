@@ -134,7 +134,7 @@ struct KeptLists: Sendable {
     }
 
     /// If the user's blocks have changed, marks the chats whose lines may depend on the difference.
-    /// All rows are dropped, because they also show messages that are read.
+    /// All rows are dropped, because a preview can be by an author who is not in the line's filter.
     private mutating func recordBlocks(_ blocked: [UserID], of user: UserID) {
         guard let before: [UserID] = lists[user]?.basis.blocked, before != blocked else { return }
         let (old, new) = (HiddenMessages(from: before), HiddenMessages(from: blocked))

@@ -192,6 +192,7 @@ extension MessageMachine {
         // The chat was archived at `point`. If its last activity has the same time, it stays
         // archived unless an unread message has a higher `seq` than `point`.
         guard active == point.time else { return active < point.time }
+        // The line does not know what the user has cleared, so a cleared chat needs a closer look.
         guard shown.cleared.through(in: chat) > .zero else { return line.newestUnread <= point.seq }
         let concerns = chats.concerns(of: shown.counted.user, in: chat, without: shown[chat])
         return concerns?.newestUnread ?? .zero <= point.seq

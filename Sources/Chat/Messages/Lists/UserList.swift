@@ -15,7 +15,7 @@ struct UserList: Sendable {
         let unreadAfter: SequenceNumber
         /// When the first of the unread messages expires, so that they must be counted again.
         let recount: WallTime?
-        /// No message after this `seq` is unread.
+        /// No message after this `seq` is unread. Zero if `unreadCount` is zero.
         let newestUnread: SequenceNumber
         /// The line stays right if a user who is not among these is blocked or unblocked.
         let authors: AuthorFilter

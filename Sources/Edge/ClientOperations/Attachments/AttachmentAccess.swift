@@ -44,6 +44,7 @@ struct AttachmentAccess: Sendable {
 
     let id: AttachmentID
     private let reader: ChatReader
+    private let format: ClusterFormat
     private var user: UserID { reader.user }
     private var asked = Question.description
     private var upload: Upload?
@@ -51,9 +52,12 @@ struct AttachmentAccess: Sendable {
     private var places: [AttachmentPlace] = []
     private var mayBeOwnersPicture = false
 
-    init(to id: AttachmentID, for reader: ChatReader) {
+    /// - Parameter format: the cluster's format, if the caller knows it. It only makes an answer
+    ///   smaller.
+    init(to id: AttachmentID, for reader: ChatReader, in format: ClusterFormat = .oldestServed) {
         self.id = id
         self.reader = reader
+        self.format = format
     }
 
     /// `id.route` is not a real chat. It only routes the request to the attachment's message group.
@@ -91,8 +95,7 @@ struct AttachmentAccess: Sendable {
             return askPlaces(of: found)
         }
         asked = .partitions
-        // The largest `since` asks for no changes of the list. Only its partitions are needed.
-        return .ask(.lookUp(.chatList(user: user, since: LogIndex(.max))))
+        return .ask(.lookUp(MembershipQuery.partitions(of: user, in: format)))
     }
 
     /// Drops the chats of which the user cannot be a member.

@@ -122,7 +122,8 @@ struct GetAttachment: Operation {
     private let range: String?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        access = AttachmentAccess(to: try request.attachment(), for: request.chatReader)
+        access = AttachmentAccess(
+            to: try request.attachment(), for: request.chatReader, in: request.format)
         _ = try request.httpBody()
         range = request.range
     }

@@ -53,9 +53,7 @@ struct ShowUser: AdminOperation {
         status?.data = account.app.data?.json
         status?.access = AccessSummary(account)
         // Ask the leader for the chats, because this node may have no replica of the user's group.
-        // Only their number is needed, so ask for the changes since the highest possible index.
-        let known: KnownSettings? = node.format.has(.knownSettings) ? KnownSettings.unwanted : nil
-        return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max), known: known)))]
+        return [.ask(.lookUp(MembershipQuery.partitions(of: account.user, in: node.format)))]
     }
 }
 

@@ -103,6 +103,31 @@ struct KeptListTests {
         #expect(later == 3)
     }
 
+    /// Each author matters to user 1's line in another way.
+    @Test(arguments: 2...6 as ClosedRange<UInt64>)
+    func `notice the block of any author who matters`(author: UInt64) throws {
+        var group = try TestGroup.counting(users: [1, 2, 3, 4, 5, 6], recentCount: 2)
+        try group.lengthenLists(of: [1])
+        // User 2 makes user 1 follow a thread, and the messages of 3 and 4 end up in sums.
+        let first = try group.write(by: 2, naming: [1])
+        try group.read(by: 1)
+        try group.write(2, by: 3, in: first)
+        try group.write(by: 4)
+        try group.write(4, by: 5)
+        try group.write(by: 6)
+        let plain = group
+        let blocks: [[UInt64]] = [[], [author], []]
+        for blocked in blocks {
+            let shown = TestGroup.shown(to: 1, blocking: blocked)
+            let query = MessageQuery.shownList(shown, since: .zero, before: nil, limit: 50)
+            var loads = 0
+            let response = group.machine.serve(query.encoded())
+            let answer = try MessageAnswer(decoding: group.resolve(response, counting: &loads).0)
+            let expected = try plain.ask(query)
+            #expect(answer == expected)
+        }
+    }
+
     @Test(.needsOptimizer, arguments: 1...4 as ClosedRange<UInt64>)
     func `give the answers of a replica that keeps nothing`(seed: UInt64) throws {
         var story = Story(random: SeededRandom(seed: seed))

@@ -131,6 +131,21 @@ struct DownloadTests {
         }
     }
 
+    @Test mutating func `do not ask for the chat settings of the user`() throws {
+        send(to: 1...3)
+        let (user, connection) = (UserID(1_001), rig.connect())
+        try rig.request(
+            .get, "/v1/attachments/\(Self.file.text)", token: Rig.token(user), on: connection)
+        var questions: [ClusterRequest] = []
+        while questions.count < 10, let request = rig.asked.first?.question {
+            questions.append(request)
+            rig.answer(try response(to: request))
+        }
+        let bare = MembershipQuery.chatList(
+            user: user, since: LogIndex(.max), known: KnownSettings.unwanted)
+        #expect(questions.contains(ClusterRequest.lookUp(bare)))
+    }
+
     @Test mutating func `by the owner need the chat's group`() throws {
         send(to: 1...1)
         expiryAnswer = .failed(.noQuorum)
