@@ -30,9 +30,7 @@ struct Workers {
     var bucketWorker: BucketWorker?
     /// By the names of their issuers.
     private(set) var issuers = SortedMap<String, IssuerWorker>()
-    /// Large values for a worker to free. They are sent only when no directive refers to them any
-    /// more. Otherwise a quick worker would leave the last reference, and so the work, to this
-    /// thread.
+    /// Large values for a worker to free.
     private var releases: [ComputeWorker.Task] = []
 
     init(
@@ -138,6 +136,7 @@ struct Workers {
     }
 
     /// Lets a worker free the `releases`. Call it when no directive refers to them any more.
+    /// Otherwise a quick worker would leave the last reference, and so the work, to this thread.
     mutating func postReleases() {
         if !releases.isEmpty { encoding.tasks.post(taking: &releases) }
     }

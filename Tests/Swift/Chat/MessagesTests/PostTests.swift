@@ -148,6 +148,8 @@ struct PostTests {
         #expect(try group.post("long text", by: 1) == .refused(.tooLong))
         #expect(try group.post("éß世", by: 1).seq == 3)
         #expect(try group.post("éß世!", by: 1) == .refused(.tooLong))
+        // The text is checked before the thread, which does not exist.
+        #expect(try group.reply("long text", to: 99, by: 1) == .refused(.tooLong))
     }
 
     @Test("with an id that is no UUID version 7 is refused")
