@@ -122,6 +122,13 @@ class Clusters(Checkout):
             self.assertEqual([entry.get("text") for entry in read["entries"]], [None, "Hello"])
         self.assertIn("n1 is down", self.say(re.search("end: (.*)", said)[1], folder=folder))
 
+    @unittest.skipUnless(shutil.which("curl"), "needs curl")
+    def test_up_with_closed_registration_prints_a_command_that_creates_an_account(self):
+        self.configure("closed", "closed", [1])
+        said = self.say("scripts/cluster up --built closed")
+        self.assertNotIn("api /users", said)
+        self.assertIn("robin", self.say(re.search(".* user create .*", said)[0]))
+
     def test_the_running_cluster_is_named_in_place_of_the_default(self):
         own = str(self.root / "own.json5")
         for path, name, full in [("cluster-configs/one", "one", "one"), ("own", "own.json5", own)]:
