@@ -170,7 +170,8 @@ struct Fields {
         _ value: JSONValue, _ name: StaticString
     ) throws(ErrorReport) -> ID where ID.RawValue == UInt64 {
         guard case .string(let bytes) = value, let number = bytes.decimalNumber else {
-            throw .invalidField("\(name)", "must be a string of decimal digits")
+            let rule: String = #"must be a string of decimal digits: "1", not "u1" or a name"#
+            throw .invalidField("\(name)", rule)
         }
         return ID(rawValue: number)
     }

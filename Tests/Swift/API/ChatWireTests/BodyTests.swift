@@ -139,6 +139,15 @@ struct BodyTests {
         #expect(request == .group(GroupRequest(members: [UserID(1), UserID(2), UserID(3)])))
     }
 
+    @Test func `an id with a letter gets an example`() {
+        do throws(FrameFailure) {
+            _ = try ConversationRequest(decoding: Bytes(#"{"kind":"direct","user":"u2"}"#))
+            Issue.record("took u2")
+        } catch {
+            #expect(error.report.message.hasSuffix(#""1", not "u1" or a name"#))
+        }
+    }
+
     @Test(
         "a bad field is named",
         arguments: [
