@@ -96,7 +96,8 @@ class Dump(HaltCase):
 class Halt(HaltCase):
     def test_a_wrong_option_is_refused(self) -> None:
         cluster = self.enterContext(HaltingCluster(1))
-        for value in ["", "g100", "g100:", "g100:0", "g100:-1", "n1:5", "g1:2:3", "1:2 --halt 1:3"]:
+        entries = ["", "g100", "g100:", "g100:0", "g100:-1", "n1:5", "g1:2:", "g1:2:3:4"]
+        for value in [*entries, "1:2 --halt 1:3"]:
             command = cluster.node_command(0, "--halt", *value.split())
             result = subprocess.run(command, capture_output=True, text=True, timeout=60)
             self.refuses(result, 2, "--halt needs GROUP:INDEX")
@@ -141,6 +142,23 @@ class Halt(HaltCase):
 
     def test_a_single_node_recovers_too(self) -> None:
         self.recover(1)
+
+    def test_a_recovered_group_is_halted_only_in_its_era(self) -> None:
+        cluster = self.begin(1)
+        cluster.kill_all()
+        # The log ends well before this index, like that of a replica that lags.
+        index = cluster.entry_with("later words")["index"] + 1000
+        cluster.start_halted("g100", index)
+        cluster.give_up_entries()
+        cluster.kill_all()
+        cluster.start_node(0, "--halt", f"g100:{index}")
+        cluster.start()
+        self.assertEqual(cluster.texts(self.anna, self.chat), TEXTS)
+
+        cluster.kill_all()
+        era = cluster.logged_entries("g100")[-1]["term"] >> 32
+        cluster.start_node(0, "--halt", f"g100:{index}:{era}")
+        cluster.await_problem("group_halted")
 
     def test_the_coordination_group_is_recovered_by_its_option(self) -> None:
         cluster = self.begin(3)

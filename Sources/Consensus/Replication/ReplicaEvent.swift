@@ -50,7 +50,7 @@ public enum ReplicaEvent: Sendable {
     /// Go on as the only voter of the group, which has lost its majority for good.
     case recoveryOrdered(in: Era)
     /// The node has just started, and the operator says that this entry crashes the program.
-    case haltOrdered(at: LogIndex)
+    case haltOrdered(at: LogIndex, in: Era)
     /// Another replica has recovered the group.
     case groupRecovered(in: Era)
     /// No node is known to have data of the group: these nodes may create it. An empty list
@@ -115,7 +115,7 @@ extension ReplicaInstance {
             dropStalledArrival(into: &directives)
             raft.recover(in: era, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)
-        case .haltOrdered(let index): raft.halt(at: index)
+        case .haltOrdered(let index, let era): raft.halt(at: index, in: era)
         case .groupRecovered(let era):
             raft.groupDidRecover(in: era, at: now, into: &raftDirectives)
             translate(at: now, into: &directives)

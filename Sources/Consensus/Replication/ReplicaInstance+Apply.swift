@@ -64,11 +64,12 @@ extension ReplicaInstance {
         _ entries: [LogEntry], at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         var (position, afterEnd) = (presentPosition(), resultOfEnd())
+        let era: Era = raft.era
         defer { CrashNote.clear() }
         for entry in entries {
             guard !hasAppliedEnough else { return raft.postponeApplying(after: applied, at: now) }
             let index = entry.index
-            CrashNote.applying(index, of: group)
+            CrashNote.applying(index, of: group, in: era)
             invariant(index == applied.next, "\(group) applies \(index) after \(applied)")
             if entry.kind == .rules {
                 guard adoptRules(of: entry, into: &directives) else { return }

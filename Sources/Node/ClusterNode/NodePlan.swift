@@ -41,7 +41,7 @@ public struct NodePlan: Sendable {
     /// coordination group has lost its majority for good, and that its replica here has this term.
     public var lostCoordinationTerm: Term?
     /// The entries that were named with `--halt`, because they crash this program.
-    public var halts: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
+    public var halts: SortedMap<ReplicaGroupID, (index: LogIndex, era: Era)> = SortedMap()
     /// The number that was given with `--keep-log`. A node that finds its disk rolled back to an
     /// older copy stops using its write-ahead log. It logs a number, and an operator who passes
     /// that number tells it to use the log anyway.

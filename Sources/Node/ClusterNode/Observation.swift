@@ -272,8 +272,8 @@ extension Observation: Loggable {
     private static func ignoredHaltLine(_ index: LogIndex) -> LogLine {
         .warn(
             "replication.ignored_halt",
-            "not halted: this node has no command to apply at index \(index.digits), so --halt"
-                + " does nothing", .index(index))
+            "not halted: this node has no command to apply at index \(index.digits), or the group"
+                + " is in a later era, so --halt does nothing", .index(index))
     }
 
     private static func clockLine(_ ahead: Int64) -> LogLine {

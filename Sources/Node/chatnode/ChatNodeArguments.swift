@@ -20,7 +20,7 @@ struct ChatNodeArguments {
     /// number when it refused that log.
     var keptLog: UInt64?
     /// The entries of `--halt`. With it, an operator says that an entry crashes this program.
-    var halts: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
+    var halts: SortedMap<ReplicaGroupID, (index: LogIndex, era: Era)> = SortedMap()
     /// For tests: `/echo` is a WebSocket that sends every message back.
     var servesEcho = false
     /// The count of `--connection-threads`.
@@ -42,7 +42,7 @@ struct ChatNodeArguments {
         var log = ObservationPrinter.Format()
         var term: Term?
         var keptLog: UInt64?
-        var halts = SortedMap<ReplicaGroupID, LogIndex>()
+        var halts: SortedMap<ReplicaGroupID, (index: LogIndex, era: Era)> = SortedMap()
         var servesEcho = false
         var threadsCount: Int?
         var handsOverSingleWrites = false
@@ -82,7 +82,7 @@ struct ChatNodeArguments {
                 guard let entry = logEntry(rest.popFirst() ?? ""), halts[entry.group] == nil else {
                     return .wrong("--halt needs GROUP:INDEX, such as g100:812, once for a group")
                 }
-                halts[entry.group] = entry.index
+                halts[entry.group] = (entry.index, entry.era)
             case "--config":
                 guard let value = rest.popFirst() else { return .wrong("--config needs a file") }
                 config = value
@@ -103,13 +103,17 @@ struct ChatNodeArguments {
                 handsOverSingleWrites: handsOverSingleWrites))
     }
 
-    /// Reads `g100:812` or `100:812`.
-    private static func logEntry(_ text: String) -> (group: ReplicaGroupID, index: LogIndex)? {
+    /// Reads `g100:812` or `100:812`, and `g100:812:65537` for a later era than the first.
+    private static func logEntry(
+        _ text: String
+    ) -> (group: ReplicaGroupID, index: LogIndex, era: Era)? {
         let rest: Substring = text.dropFirst(text.hasPrefix("g") ? 1 : 0)
         let parts: [Substring] = rest.split(separator: ":", omittingEmptySubsequences: false)
-        guard parts.count == 2, let group = ReplicaGroupID(digits: String(parts[0])),
-            let index = LogIndex(digits: String(parts[1])), index > .zero
+        guard parts.count == 2 || parts.count == 3,
+            let group = ReplicaGroupID(digits: String(parts[0])),
+            let index = LogIndex(digits: String(parts[1])), index > .zero,
+            let era = Era(digits: parts.count == 3 ? String(parts[2]) : "0")
         else { return nil }
-        return (group, index)
+        return (group, index, era)
     }
 }

@@ -11,7 +11,8 @@ enum ChatNodeCommand {
     static let help = """
         usage: chatnode --config FILE --node ID [--json] [--log-level LEVEL]
                         [--connection-threads COUNT]
-                        [--recover-coordination TERM] [--keep-log NUMBER] [--halt GROUP:INDEX]
+                        [--recover-coordination TERM] [--keep-log NUMBER]
+                        [--halt GROUP:INDEX[:ERA]]
 
         Runs one node of the cluster that FILE describes, until SIGTERM.
 
@@ -31,9 +32,10 @@ enum ChatNodeCommand {
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
                             its majority was lost for good
-          --halt GROUP:INDEX
+          --halt GROUP:INDEX[:ERA]
                             run without this group, after "crashed while applying GROUP index
-                            INDEX". Its log stays as it is. Repeat the option for other groups
+                            INDEX [era ERA]". Its log stays as it is. Repeat the option for other
+                            groups. After a recovery of the group, the option does nothing
           --keep-log NUMBER  use the log that this node holds back, or has set aside, because a peer
                              remembers more of it. The node logs the number. What only that peer has
                              is given up. Given again, the option does nothing

@@ -8,12 +8,12 @@ public import Base
 // replica, a halted one still announces itself, and so learns that another has recovered the group.
 extension RaftInstance {
     /// Halts the replica, unless it cannot be the one that the operator means: it is empty, its
-    /// snapshot covers the index, or the entry is none for the state machine. A recovery puts a
-    /// configuration at the index, so the same order does nothing afterwards.
+    /// snapshot covers the index, the entry is none for the state machine, or it is in a later era.
+    /// A recovery reuses indexes and begins an era, so the same order does nothing afterwards.
     ///
     /// - Precondition: the replica has just started, and has taken no part in its group yet.
-    public mutating func halt(at index: LogIndex) {
-        guard !isPassive, index > commitIndex else { return }
+    public mutating func halt(at index: LogIndex, in era: Era) {
+        guard !isPassive, index > commitIndex, self.era <= era else { return }
         if index <= lastIndex {
             let kind: LogEntry.Kind = log.entries(from: index, through: index)[0].kind
             guard kind == .command || kind == .rules else { return }

@@ -47,7 +47,7 @@ static inline intptr_t csystem_fetch_add(void *counter, intptr_t count) {
 }
 
 // Records the log entry that this thread is applying. The index 0 stands for none.
-extern void csystem_set_applying(uint64_t group, uint64_t index);
+extern void csystem_set_applying(uint64_t group, uint64_t index, uint64_t era);
 // Names that entry on standard error, if there is one. A signal handler may call it.
 extern void csystem_report_applying(void);
 

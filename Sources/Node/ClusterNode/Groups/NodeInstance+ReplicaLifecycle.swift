@@ -44,8 +44,9 @@ extension NodeInstance {
                 throw NodeStartFailure(error, restoring: found, of: group.id)
             }
         }
-        for (group, index) in plan.halts {
-            drive(group, .haltOrdered(at: index), at: moment)
+        for (group, halt) in plan.halts {
+            let index: LogIndex = halt.index
+            drive(group, .haltOrdered(at: index, in: halt.era), at: moment)
             let isHalted: Bool = replicas.raft(of: group)?.haltIndex != nil
             observations.append(
                 isHalted ? .replicaHalted(group, at: index) : .haltIgnored(group, at: index))

@@ -14,7 +14,7 @@ struct HaltTests {
         cluster.carryOut(["b", "c"], at: 0)
         for member in 0..<3 {
             try cluster.restart(member)
-            cluster.tell(member, .haltOrdered(at: index))
+            cluster.tell(member, .haltOrdered(at: index, in: .first))
         }
         return (cluster, index)
     }
@@ -40,8 +40,28 @@ struct HaltTests {
         cluster.settle()
         #expect(cluster.texts(0) == ["a"])
         try cluster.restart(0)
-        cluster.tell(0, .haltOrdered(at: index))
+        cluster.tell(0, .haltOrdered(at: index, in: .first))
         cluster.pass(.seconds(5))
         #expect(cluster.texts(0) == ["a"])
+    }
+
+    @Test("are halted at a reused index only by an order that names the new era")
+    func reusedIndex() throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        cluster.carryOut(["a"], at: 0)
+        // The replica lags: its log ends well before the entry.
+        let index: LogIndex = cluster.members[0].replica.raft.lastIndex.advanced(by: 9)
+        let era: Era = Era.first.next(on: NodeID(1))
+        try cluster.restart(0)
+        cluster.tell(0, .haltOrdered(at: index, in: .first))
+        #expect(cluster.members[0].replica.raft.haltIndex == index)
+        cluster.tell(0, .recoveryOrdered(in: era))
+        cluster.settle()
+        try cluster.restart(0)
+        cluster.tell(0, .haltOrdered(at: index, in: .first))
+        #expect(cluster.members[0].replica.raft.haltIndex == nil)
+        cluster.tell(0, .haltOrdered(at: index, in: era))
+        #expect(cluster.members[0].replica.raft.haltIndex == index)
     }
 }
