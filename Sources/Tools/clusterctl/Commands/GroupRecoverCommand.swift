@@ -186,8 +186,7 @@ struct GroupRecoverCommand: Command {
             group: summary.group, source: replica.node,
             committed: summary.replicas.map(\.commit).max() ?? replica.commit, last: last,
             droppedCount: last.distance(to: end), gone: gone.map(\.node),
-            nodesWithout: without, newer: newer.map(\.node),
-            haltedAt: halted.compactMap(\.haltedAt).max())
+            nodesWithout: without, newer: newer.map(\.node), hasHaltedReplica: !halted.isEmpty)
     }
 
     private func carryOut(
@@ -240,8 +239,7 @@ private struct PlannedRecovery {
     let nodesWithout: [NodeID]
     /// Nodes that answer with a newer log than the chosen one.
     let newer: [NodeID]
-    /// The highest index at which a replica of the group is halted.
-    let haltedAt: LogIndex?
+    let hasHaltedReplica: Bool
     /// The format that the cluster writes.
     var format: ClusterFormat = .oldestServed
     /// Nil until the recovery is carried out.
@@ -253,18 +251,11 @@ private struct PlannedRecovery {
         let unfinished: [String] =
             outcome == .begun ? ["\(group) has no leader yet: see \"clusterctl problems\""] : []
         let advice: String =
-            haltedAt != nil ? "halt it too, and leave out --from" : "leave out --from"
+            hasHaltedReplica ? "halt it too, and leave out --from" : "leave out --from"
         let removed: [String] = newer.map {
             "\($0) has a newer log, which is removed: \(advice) to use the newest"
         }
-        return removed + unfinished + leftoverHalt + remainingWork
-    }
-
-    /// A recovery appends a configuration, at which `--halt` does nothing. If the log ends earlier,
-    /// a new command gets the option's index.
-    private var leftoverHalt: [String] {
-        guard let haltedAt, last.next < haltedAt else { return [] }
-        return ["remove --halt from every node before its next start, or it halts \(group) again"]
+        return removed + unfinished + remainingWork
     }
 
     /// What the recovery leaves to the operator.

@@ -187,13 +187,6 @@ struct GroupCommandTests {
         #expect(output.contains("and what only n2 had after that"))
     }
 
-    @Test("group recover warns if --halt would halt the group again", arguments: [10, 11])
-    func recoverWarnsOfHalt(last: Int) throws {
-        let cluster = try lagging(at: UInt64(last))
-        let output = cluster.run("group", "recover", "g100", "--from", "1").output
-        #expect(output.contains("remove --halt from every node") == (last == 10))
-    }
-
     @Test("group recover needs a group or --all, and refuses a group with a leader")
     func recoverRefuses() throws {
         let cluster = try TestCluster([Scripts.answering(1)])
