@@ -14,6 +14,8 @@ PACKAGES = {
     "ejabberd": (ejabberd.is_installed, "ejabberd erlang-p1-pgsql postgresql"),
 }
 STORES: dict[str, type[writes.Store]] = {"etcd": etcd.Etcd, "nats": nats.JetStream}
+# Cases that need another set-up than their peer's usual one.
+CASE_STORES: dict[str, type[writes.Store]] = {"osync_pub_16x16_all3": nats.SyncingJetStream}
 CHAT_SERVICES: dict[str, type[chats.ChatService]] = {
     "nats": nats.CoreNats,
     "ejabberd": ejabberd.Ejabberd,
@@ -29,6 +31,7 @@ CASES: list[tuple[str, str, writes.Shape | chats.Shape, set[str]]] = [
     ("nats", "nofsync_pub_1x256", writes.Shape(1, 256), {"1x256"}),
     ("nats", "nofsync_pub_8x32", writes.Shape(8, 32), {"8x32"}),
     ("nats", "nofsync_pub_16x16_all3", writes.Shape(16, 16, uses_all_nodes=True), {"16x16_any"}),
+    ("nats", "osync_pub_16x16_all3", writes.Shape(16, 16, uses_all_nodes=True), {"16x16_any"}),
     ("nats", "nofsync_pub_16x128_all3", writes.Shape(16, 128, uses_all_nodes=True), {"16x128_any"}),
     ("nats", "nofsync_pub_256x1_all3", writes.Shape(256, 1, uses_all_nodes=True), {"256x1"}),
     ("nats", "idle", chats.Shape(18_000), {"idle"}),
@@ -39,11 +42,14 @@ CASES: list[tuple[str, str, writes.Shape | chats.Shape, set[str]]] = [
 ]
 
 
-def measure(shape: writes.Shape | chats.Shape, options: argparse.Namespace) -> dict[str, float]:
+def measure(
+    case: str, shape: writes.Shape | chats.Shape, options: argparse.Namespace
+) -> dict[str, float]:
     window = options.warm_up, options.seconds
     with contextlib.ExitStack() as cleanup:
         if isinstance(shape, writes.Shape):
-            return writes.measure(STORES[options.peer](cleanup), shape, *window)
+            store = CASE_STORES.get(case, STORES[options.peer])
+            return writes.measure(store(cleanup), shape, *window)
         rate = options.rate if options.rate and shape.rate else shape.rate
         shape = chats.Shape(options.connections or shape.sockets, rate)
         return chats.measure(CHAT_SERVICES[options.peer](cleanup), shape, *window)
@@ -66,7 +72,7 @@ def main() -> None:
         if not is_installed():
             print(f"not installed (on Debian: apt install {packages})", file=sys.stderr)
             sys.exit(NOT_INSTALLED_STATUS)
-        report(peer, case, measure(shape, options))
+        report(peer, case, measure(case, shape, options))
 
 
 if __name__ == "__main__":

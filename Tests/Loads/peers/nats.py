@@ -7,7 +7,7 @@ import socket
 import sys
 from typing import Any
 
-from common import HOST
+from common import HOST, run
 
 from .chats import ChatService, User
 from .connections import TEXT_BYTES, Connection
@@ -107,6 +107,17 @@ class JetStream(Store):
 
     def connect(self, port: int, number: int) -> Writer:
         return StreamWriter(port, number)
+
+
+class SyncingJetStream(JetStream):
+    """Debian's NATS 2.9 lacks `sync_interval: always`, so the file system syncs each write."""
+
+    def start(self) -> int:
+        for node in range(NODES):
+            (self.folder / f"n{node}").mkdir()
+            # New files and folders inherit the attribute.
+            run("chattr", "+S", self.folder / f"n{node}")
+        return super().start()
 
 
 class Subscriber(User):
