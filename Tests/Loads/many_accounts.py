@@ -4,10 +4,12 @@ split:  splits 200,000 accounts under load; prints the longest call and the long
 memory: restarts a million accounts in one group on 3 nodes five times, after kills and stops, and
         compares each peak of memory with that of a start from complete snapshots. Then it restarts
         them in 8 groups on 6 nodes. It prints the times of the starts, and each node's memory.
+accepted: the same accounts on 3 nodes, but without chat requests and with the default splits.
+        It prints the number of membership groups, the times of two starts, and each node's memory.
 costs:  prints the costs that `clusterctl plan` calculates with.
 
-In `split` and `memory`, each account is in five group chats of ten. ROOKERY_PROGRAMS may name a
-folder with other programs.
+Except in `costs`, each account is in five group chats of ten. ROOKERY_PROGRAMS may name a folder
+with other programs.
 """
 
 import argparse
@@ -26,7 +28,7 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
 
-from common import memory_mib, processor_seconds
+from common import Client, memory_mib, processor_seconds
 from harness import nodes
 from harness.chatting import ChatCluster
 from harness.nodes import attempts
@@ -34,6 +36,8 @@ from harness.steady_load import Hook, Load
 
 MIB = 1 << 20
 MEMBERSHIPS = 5
+CHAT_MEMBERS = 10
+CREATORS = 64
 CALLERS = 4
 SAVED_SNAPSHOT = re.compile(r" n(\d+) g(\d+) saved snapshot at index (\d+)")
 RECOVERED = re.compile(
@@ -76,7 +80,7 @@ def fill(cluster: nodes.Cluster, count: int, memberships: int = MEMBERSHIPS) -> 
 class Cluster(ChatCluster):
     def __init__(self, **sections):
         usual = {"shards": 4, "gateway": GATEWAY, "history": {}, "chats": {"membersMaximum": 1000}}
-        super().__init__(3, controller=nodes.NO_SPLITS_BY_SIZE, **usual | sections)
+        super().__init__(3, **usual | {"controller": nodes.NO_SPLITS_BY_SIZE} | sections)
 
     def shut_down(self):
         self.stop(*self.running, seconds=300)
@@ -327,6 +331,58 @@ def memory(options):
         print(f"largest after / smallest before: {max(eight) / min(one):.2f} (wanted: 0.7)")
 
 
+def user_ids(cluster: Cluster) -> list[str]:
+    """In ascending order. The ids have gaps after a split."""
+    words = cluster.command("clusterctl", "user", "list", "--all", "--limit", "1000", "--json")
+    pages = subprocess.run(words, stdout=subprocess.PIPE, check=True).stdout.splitlines()
+    return [one["user"] for page in pages for one in json.loads(page)["accounts"]][::-1]
+
+
+def create_accepted_chats(cluster: Cluster, users: list[str]) -> None:
+    """Makes the chats of `fill` with a server key, so they are not chat requests."""
+    creation = cluster.run("clusterctl", "key", "create", "bench", "--may", "users,members")
+    creation.check_returncode()
+    firsts = range(0, len(users) * MEMBERSHIPS, CHAT_MEMBERS)
+
+    def create_share(share: int) -> None:
+        client = Client(cluster.address("client", share % 3)[1], creation.stdout.strip())
+        for first in firsts[share::CREATORS]:
+            owner, *others = (users[n % len(users)] for n in range(first, first + CHAT_MEMBERS))
+            client.call("POST", "/v1/chats", {"kind": "group", "members": others}, behalf=owner)
+
+    began = time.monotonic()
+    with concurrent.futures.ThreadPoolExecutor(CREATORS) as threads:
+        list(threads.map(create_share, range(CREATORS)))
+    print(f"created {len(firsts):,} chats in {time.monotonic() - began:.0f} s", flush=True)
+
+
+def start_without_splits(cluster: Cluster, user: int) -> Start:
+    """A stop saves snapshots, whose sizes can cause splits. Restarts until no group splits."""
+    for _ in range(8):
+        groups = {row["group"] for row in cluster.order("groups")}
+        cluster.shut_down()
+        start = measure_start(cluster, user)
+        if groups == {row["group"] for row in cluster.order("groups")}:
+            return start
+    sys.exit("the groups do not stop splitting")
+
+
+def accepted(options: argparse.Namespace) -> None:
+    with Cluster(controller={}) as cluster, cluster.showing_its_log():
+        cluster.start()
+        fill(cluster, options.accounts or 1_000_000, memberships=0)
+        users = user_ids(cluster)
+        create_accepted_chats(cluster, users)
+        cluster.kill_all()
+        crash = measure_start(cluster, int(users[-1])).seconds
+        stop = start_without_splits(cluster, int(users[-1])).seconds
+        print(f"start after SIGKILL {crash:.1f} s, after a stop {stop:.1f} s")
+        print("membership groups:", len(cluster.groups("membership")))
+        print("MiB of each node:", *(size // MIB for size in cluster.resident_bytes()))
+        # The controller leaves a group to the operator if it has grown too fast.
+        print(cluster.run("clusterctl", "status").stdout)
+
+
 def costs(options):
     # Early seals keep the entries out of the snapshots.
     with Cluster(history={"sealBytes": 8192}) as cluster, cluster.showing_its_log():
@@ -359,7 +415,7 @@ def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    runs = {run.__name__: run for run in (split, memory, costs)}
+    runs = {run.__name__: run for run in (split, memory, accepted, costs)}
     parser.add_argument("run", choices=runs)
     parser.add_argument("--accounts", type=int, help="another number of accounts")
     parser.add_argument("--clients", type=int, default=200, help="of split; five sends a second")

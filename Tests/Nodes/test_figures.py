@@ -23,14 +23,21 @@ class Tables(unittest.TestCase):
         for page, text in pages.render(results.load()).items():
             self.assertEqual(page.read_text(), text, "run scripts/bench --tables")
 
-    def test_the_file_has_exactly_the_shown_figures_and_their_origins(self):
-        self.assertCountEqual(results.load(), ROWS)
+    def test_the_file_has_only_shown_figures_and_their_origins(self):
         for name, result in results.load().items():
-            self.assertCountEqual(result.figures, lines.figures_of(name))
+            self.assertLessEqual(set(result.figures), set(lines.figures_of(name)))
             self.assertTrue(result.figures and result.version and result.machine, name)
             self.assertRegex(result.commit, r"[0-9a-f]{8}")
             for word in f"{result.command} {ROWS[name].command}".split():
                 self.assertTrue("/" not in word or (ROOT / word).exists(), word)
+
+    def test_what_has_not_been_measured_is_left_out(self):
+        others = lines.Other("old peer", "old"), lines.Other("new peer", "new")
+        shown = [lines.Line("old", "a", "ours", others=others), lines.Line("new", "b", "")]
+        result = results.Result("", "", "", "", "", {"ours": [2], "old": [1]})
+        text = pages.table(shown, {"a": result})
+        self.assertIn("| old | 2.0 | old peer: 1.0 |", text)
+        self.assertNotIn("new", text)
 
     def test_figures_are_rounded_to_significant_digits(self):
         for value, text in {38_455: "38,000", 996: "1,000", 0.114: "0.11", 6: "6.0"}.items():

@@ -41,12 +41,16 @@ def beside(title: str, row: str, figure: str, unit: Unit, *peers: Other) -> Line
     return Line(title, row, f"rookery {figure}", unit, others)
 
 
-def etcd(case: str) -> Other:
-    return Other("etcd", f"etcd put_{case}")
+def etcd(case: str, at_least: float | None = None) -> Other:
+    return Other("etcd", f"etcd put_{case}", at_least)
 
 
 def jetstream(case: str, at_least: float | None = None) -> Other:
     return Other("JetStream", f"nats nofsync_pub_{case}", at_least)
+
+
+def syncing_jetstream(case: str, at_least: float | None = None) -> Other:
+    return Other("JetStream that syncs", f"nats osync_pub_{case}", at_least)
 
 
 def nats(case: str, at_most: float | None = None) -> Other:
@@ -67,27 +71,29 @@ def feature(title: str, row: str, figure: str, unit: Unit, at_most: float | None
 
 
 SENDS = beside("messages a second, 16 x 16", "sends", "16x16_any ops_s", COUNT,
-               etcd("16x16_all3"), jetstream("16x16_all3", at_least=1.2))
+               etcd("16x16_all3"), syncing_jetstream("16x16_all3", at_least=2),
+               jetstream("16x16_all3"))
 DIRECT_CPU = beside("CPU for a message, at 300 a second", "direct", "direct message_cpu_us",
                     US_AS_MS, ejabberd("direct", at_most=0.6), nats("direct"))
 ARRIVAL = beside("p50 until its receiver has it", "direct", "direct p50_us", US_AS_MS,
                  ejabberd("direct", at_most=0.6), nats("direct"))
 RECEIPT = beside('p50 until its sender sees "delivered"', "direct", "direct receipt_p50_us",
-                 US_AS_MS, ejabberd("direct"), nats("direct"))
+                 US_AS_MS, ejabberd("direct", at_most=0.75), nats("direct"))
 PAGES = reading("pages of 50 old messages a second", "pages", "page50", at_least=2)
-LISTS = reading("first pages of a chat list a second", "pages", "list50", at_least=2)
+LISTS = reading("first pages of a chat list a second", "pages", "list50", at_least=3)
 KILL = Line("the leader gets `kill -9`, median", "kill", "median_ms", MS_AS_SECONDS)
 SILENCE = Line("the leader is lost silently ({conditions})", "silence", "isolate_ms", MS_AS_SECONDS)
 
 TABLES = {
     "sends": [
         beside("messages a second, 1 x 1", "single", "1x1 ops_s", COUNT,
-               etcd("c1"), jetstream("sync1")),
+               etcd("c1", at_least=2), jetstream("sync1")),
         SENDS,
         beside("p50 of a send, 16 x 16", "sends", "16x16_any p50_us", US_AS_MS,
-               etcd("16x16_all3"), jetstream("16x16_all3")),
+               etcd("16x16_all3"), syncing_jetstream("16x16_all3"), jetstream("16x16_all3")),
         beside("CPU for a message, 16 x 16", "sends", "16x16_any srv_cpu_s_100k",
-               SECONDS_FOR_100K_AS_US, etcd("16x16_all3"), jetstream("16x16_all3")),
+               SECONDS_FOR_100K_AS_US, etcd("16x16_all3"), syncing_jetstream("16x16_all3"),
+               jetstream("16x16_all3")),
         beside("messages a second, 16 x 128", "batches", "16x128_any ops_s", COUNT,
                jetstream("16x128_all3", at_least=1.5)),
         beside("CPU for a message, 16 x 128", "batches", "16x128_any srv_cpu_s_100k",
@@ -98,7 +104,7 @@ TABLES = {
         ARRIVAL,
         RECEIPT,
         beside("CPU for a message, at 3,000 a second", "direct_busy", "direct_busy message_cpu_us",
-               US_AS_MS, nats("direct_busy", at_most=0.8)),
+               US_AS_MS, nats("direct_busy", at_most=1)),
         beside("p50 until its receiver has it", "direct_busy", "direct_busy p50_us", US_AS_MS,
                nats("direct_busy")),
         beside("share of a core for 18,000 idle sockets", "idle", "idle srv_cpu_pct", PERCENT,
@@ -125,7 +131,7 @@ TABLES = {
     "reads": [
         PAGES,
         LISTS,
-        reading("searches a second for a rare word", "search", "search_rare", at_least=0.75),
+        reading("searches a second for a rare word", "search", "search_rare", at_least=1.5),
     ],
     "failover": [
         Line("the leader is stopped for an upgrade, median", "stop", "median_ms", MS_AS_SECONDS),
@@ -153,6 +159,11 @@ TABLES = {
         Line("with 8 groups on 6 nodes", "accounts", "eight_groups_mib", MIB),
         Line("start of all three nodes after a stop", "accounts", "stop_s", SECONDS),
         Line("after `kill -9`", "accounts", "kill_s", SECONDS),
+        Line("memory of a node, with accepted chats and default splits", "accepted", "node_mib",
+             MIB),
+        Line("membership groups after these splits", "accepted", "groups"),
+        Line("start of all three nodes after a stop", "accepted", "stop_s", SECONDS),
+        Line("after `kill -9`", "accepted", "kill_s", SECONDS),
         Line("memory for each of 30,000 small files, on one node", "files", "file_bytes", BYTES),
     ],
     "overhead": [

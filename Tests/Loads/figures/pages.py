@@ -29,6 +29,7 @@ README_LINES = {
 }
 README_PEERS = {
     "JetStream": "NATS JetStream, without syncing to disk",
+    "JetStream that syncs": "NATS JetStream, syncing each message",
     "NATS": "NATS, which stores nothing",
     "PostgreSQL": "one PostgreSQL server",
 }
@@ -71,7 +72,13 @@ def markdown(head: list[str], rows: list[list[str]]) -> str:
     return "\n".join("|" + "".join(f" {one} |" if one else " |" for one in row) for row in rows)
 
 
+def measured_others(line: Line, results: Results) -> list[Other]:
+    return [one for one in line.others if one.figure in results[line.row].figures]
+
+
 def table(lines: list[Line], results: Results) -> str:
+    """A new row, or a new compared system, appears when it has been measured."""
+    lines = [line for line in lines if line.row in results]
     compared = ["compared with", "ratio:", "target"] if any(one.others for one in lines) else []
     rows = []
     for line in lines:
@@ -79,7 +86,7 @@ def table(lines: list[Line], results: Results) -> str:
         ours = [line.title.format(conditions=result.conditions), cell(line, line.figure, results)]
         first, *further = [
             [f"{one.title}: {cell(line, one.figure, results)}", *ratio_cells(line, one, result)]
-            for one in line.others
+            for one in measured_others(line, results)
         ] or [[""] * len(compared)]
         rows.append([*ours, *first, f"`{line.row}`, {result.version}"])
         rows += [["", "", *cells, ""] for cells in further]
@@ -102,7 +109,7 @@ def readme_table(results: Results) -> str:
     for title, line in README_LINES.items():
         others = (
             f"{README_PEERS.get(one.title, one.title)}: {text(line, one.figure)}"
-            for one in line.others
+            for one in measured_others(line, results)
         )
         rows.append([title, text(line), ". ".join(others), results[line.row].version])
     kill, silence = results[KILL.row], results[SILENCE.row]

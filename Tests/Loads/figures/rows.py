@@ -34,14 +34,14 @@ def kills(how: str) -> Row:
 
 ROWS = {
     "sends": bench("16x16_any", 5, 2, "etcd", "nats"),
-    "single": bench("1x1", 3, 2, "etcd", "nats"),
+    "single": bench("1x1", 5, 2, "etcd", "nats"),
     "batches": bench("16x128_any", 3, 3, "nats"),
-    "direct": bench("direct", 3, 5, "ejabberd", "nats", trial="--connections 200"),
-    "direct_busy": bench("direct_busy", 3, 5, "nats", trial="--connections 2000"),
+    "direct": bench("direct", 5, 5, "ejabberd", "nats", trial="--connections 200"),
+    "direct_busy": bench("direct_busy", 5, 5, "nats", trial="--connections 2000"),
     "idle": bench("idle", 1, 10, "ejabberd", "nats", trial="--connections 600"),
     "groups": bench('"group1000 group1000_read group1000_frames group1000_calls"', 3, 5),
-    "pages": bench('"page50 list50"', 3, 2, "postgres", trial="--messages 100000"),
-    "search": bench("search_rare", 3, 2, "postgres", trial="--messages 100000"),
+    "pages": bench('"page50 list50"', 5, 2, "postgres", trial="--messages 100000"),
+    "search": bench("search_rare", 5, 2, "postgres", trial="--messages 100000"),
     "kill": kills("kill"),
     "stop": kills("stop"),
     "silence": Row(
@@ -63,6 +63,16 @@ ROWS = {
             stop_s=", after a stop # s",
             one_group_mib="^1 group on 3 nodes: MiB of each node: #",
             eight_groups_mib="^8 groups on 6 nodes: MiB of each node: #",
+        ),
+        "--accounts 1000",
+    ),
+    "accepted": Row(
+        "python3 Tests/Loads/many_accounts.py accepted",
+        phrases(
+            kill_s="start after SIGKILL # s",
+            stop_s=", after a stop # s",
+            groups="^membership groups: #",
+            node_mib="^MiB of each node: #",
         ),
         "--accounts 1000",
     ),

@@ -25,7 +25,8 @@ public enum Comparison {
 
     /// In the names of cases, `8x32` means 8 connections with 32 requests in flight each. A case
     /// that ends in `_any` (Rookery) or `_all3` (a peer) spreads its connections over all nodes.
-    /// "nofsync" means that the peer does not sync its writes to the disk.
+    /// "nofsync" means that the peer does not sync its writes to the disk, and "osync" that it
+    /// syncs each one.
     public static let rows = [
         Row(
             caseName: "256x1",
@@ -51,7 +52,7 @@ public enum Comparison {
             caseName: "16x16_any", what: "16 WebSockets at all nodes, 16 in flight each",
             others: [
                 other("etcd", "put_16x16_all3"), other("etcd", "put_c256"),
-                other("nats", "nofsync_pub_16x16_all3"),
+                other("nats", "osync_pub_16x16_all3"), other("nats", "nofsync_pub_16x16_all3"),
             ]),
         Row(
             caseName: "16x128_any", what: "16 WebSockets at all nodes, 128 in flight each",

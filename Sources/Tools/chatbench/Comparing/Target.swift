@@ -49,10 +49,10 @@ public struct Target: Sendable {
 
     private static let reading = [
         Target(["page50"], "ops_s", .timesAtLeast(2, Comparison.other("postgres", "page50"))),
-        Target(["list50"], "ops_s", .timesAtLeast(2, Comparison.other("postgres", "list50"))),
+        Target(["list50"], "ops_s", .timesAtLeast(3, Comparison.other("postgres", "list50"))),
         Target(
             ["search_rare"], "ops_s",
-            .timesAtLeast(0.75, Comparison.other("postgres", "search_rare"))),
+            .timesAtLeast(1.5, Comparison.other("postgres", "search_rare"))),
         // `sync10000` should be as fast as `sync100`. The factor 0.8 allows for noise.
         Target(
             ["sync10000"], "ops_s",
@@ -106,7 +106,7 @@ public struct Target: Sendable {
         Target(["16x16_any"], "ops_s", .timesAtLeast(5.5, Comparison.other("etcd", "put_c256"))),
         Target(
             ["16x16_any"], "ops_s",
-            .timesAtLeast(1.2, Comparison.other("nats", "nofsync_pub_16x16_all3"))),
+            .timesAtLeast(2, Comparison.other("nats", "osync_pub_16x16_all3"))),
         Target(
             ["16x128_any"], "ops_s",
             .timesAtLeast(1.5, Comparison.other("nats", "nofsync_pub_16x128_all3"))),

@@ -16,7 +16,7 @@ struct ComparisonTests {
         peer=rookery case=1x256_online ops_s=40000 delivery_p50_us=7000
         peer=rookery case=16x16_any ops_s=50000 srv_cpu_s_100k=3.0
         peer=rookery case=16x128_any ops_s=90000
-        peer=nats case=nofsync_pub_16x16_all3 ops_s=40000
+        peer=nats case=osync_pub_16x16_all3 ops_s=24000
         peer=nats case=nofsync_pub_16x128_all3 ops_s=60000
         peer=etcd case=put_8x32 ops_s=10000
         peer=rabbitmq case=pub_1x256 ops_s=20000
@@ -35,9 +35,9 @@ struct ComparisonTests {
         peer=rookery case=lists200 ops_s=3000
         peer=rookery case=page50 ops_s=2000 node_rss_mb=100
         peer=postgres case=page50 ops_s=1000
-        peer=rookery case=list50 ops_s=2000
+        peer=rookery case=list50 ops_s=3000
         peer=postgres case=list50 ops_s=1000
-        peer=rookery case=search_rare ops_s=750 node_rss_mb=100
+        peer=rookery case=search_rare ops_s=1500 node_rss_mb=100
         peer=postgres case=search_rare ops_s=1000
         peer=rookery case=sync100 ops_s=1000
         peer=rookery case=sync10000 ops_s=900
@@ -112,7 +112,7 @@ struct ComparisonTests {
             ("peer=etcd case=put_8x32 ops_s=10000", "ops_s=12100", "8x32"),
             ("peer=rabbitmq case=pub_1x256 ops_s=20000", "ops_s=40100", "8x32"),
             ("peer=nats case=nofsync_pub_1x256 ops_s=37000", "ops_s=37600", "1x256"),
-            ("peer=nats case=nofsync_pub_16x16_all3", "ops_s=42000", "16x16_any"),
+            ("peer=nats case=osync_pub_16x16_all3", "ops_s=25300", "16x16_any"),
             ("peer=nats case=nofsync_pub_16x128_all3", "ops_s=60600", "16x128_any"),
             ("peer=etcd case=put_c1 ops_s=900 p50_us=1000", "p50_us=390", "1x1"),
             ("peer=postgres case=page50", "ops_s=1010", "page50"),
