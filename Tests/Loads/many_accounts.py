@@ -39,6 +39,8 @@ MEMBERSHIPS = 5
 CHAT_MEMBERS = 10
 CREATORS = 64
 CALLERS = 4
+# The controller waits 5 s before each split, and longer after a start.
+SPLIT_PAUSE_SECONDS = 20
 SAVED_SNAPSHOT = re.compile(r" n(\d+) g(\d+) saved snapshot at index (\d+)")
 RECOVERED = re.compile(
     r" n(\d+) g(\d+) recovered at term \d+: (?:snapshot at index (\d+), )?log up to index (\d+)"
@@ -332,7 +334,7 @@ def memory(options):
 
 
 def user_ids(cluster: Cluster) -> list[str]:
-    """In ascending order. The ids have gaps after a split."""
+    """In ascending order."""
     words = cluster.command("clusterctl", "user", "list", "--all", "--limit", "1000", "--json")
     pages = subprocess.run(words, stdout=subprocess.PIPE, check=True).stdout.splitlines()
     return [one["user"] for page in pages for one in json.loads(page)["accounts"]][::-1]
@@ -356,13 +358,23 @@ def create_accepted_chats(cluster: Cluster, users: list[str]) -> None:
     print(f"created {len(firsts):,} chats in {time.monotonic() - began:.0f} s", flush=True)
 
 
+def settled_groups(cluster: Cluster) -> set[int]:
+    """Waits until no group has split for a while, and returns the groups."""
+    groups: set[int] = set()
+    while groups != (latest := {row["group"] for row in cluster.order("groups")}):
+        groups = latest
+        time.sleep(SPLIT_PAUSE_SECONDS)
+        await_rest(cluster)
+    return groups
+
+
 def start_without_splits(cluster: Cluster, user: int) -> Start:
     """A stop saves snapshots, whose sizes can cause splits. Restarts until no group splits."""
     for _ in range(8):
-        groups = {row["group"] for row in cluster.order("groups")}
+        groups = settled_groups(cluster)
         cluster.shut_down()
         start = measure_start(cluster, user)
-        if groups == {row["group"] for row in cluster.order("groups")}:
+        if groups == settled_groups(cluster):
             return start
     sys.exit("the groups do not stop splitting")
 
