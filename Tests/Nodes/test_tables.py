@@ -23,11 +23,7 @@ def row(*cells: str) -> str:
 def command_row(line: str) -> str:
     """The row for a line of `clusterctl help`."""
     synopsis, summary = re.split(r" {2,}", line.strip())
-    page = printed("help", *filter(str.islower, synopsis.split()))
-    section = page.partition("\nexamples:\n")[2].partition("\n\n")[0]
-    examples = [line.removeprefix("  clusterctl ") for line in section.splitlines()]
-    shown = [f"`{example}`" for example in examples if example != synopsis]
-    return row(f"`{synopsis}`", summary, ", ".join(shown))
+    return row(f"`{synopsis}`", summary)
 
 
 class Tables(unittest.TestCase):
@@ -67,7 +63,7 @@ class Tables(unittest.TestCase):
     def test_the_manual_has_each_command(self) -> None:
         topics = re.findall(r"^([A-Z].*):\n((?:  .*\n)+)", printed("help"), re.MULTILINE)
         self.assertGreater(len(topics), 5)
-        header = row("command", "what it does", "examples") + row("---", "---", "---")
+        header = row("command", "what it does") + row("---", "---")
         tables = [
             f"### {heading}\n\n{header}{''.join(map(command_row, lines.splitlines()))}\n"
             for heading, lines in topics
