@@ -54,12 +54,12 @@ class Steps:
     def __init__(self, folder: Path) -> None:
         self.plane = ControlPlane(folder, [ZONE_GATE], has_real_kubelets=True)
         self.chat = InstalledRelease(self.plane, "chat")
-        guide, changes = (folder / "kubernetes.md").read_text().split("\n## Add an Ingress\n")
+        guide, _ = (folder / "kubernetes.md").read_text().split("\n## Add an Ingress\n")
         self.commands = re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)
         (self.values,) = re.findall(r"```yaml\n(.*?)```", guide, re.DOTALL)
         self.file = folder / "archive/chat.yaml"
         self.file.write_text(self.values)
-        upgrade = changes.split("\n## Upgrade\n")[1]
+        upgrade = (folder / "kubernetes-changes.md").read_text().split("\n## Upgrade\n")[1]
         self.upgrade_commands = re.findall(r"```sh\n(.*?)```", upgrade, re.DOTALL)[0]
         (self.image,) = re.findall(r"docker build --tag (\S+) \.", self.commands[0])
         (self.chart,) = re.findall(r"chart=(\S+)", self.commands[0])
@@ -123,7 +123,7 @@ class Steps:
         self.clients = Clients(lambda: [service], ["cleo", "dan"])
 
     def upgrade_to(self, values: str) -> str:
-        """Follows "Upgrade" in kubernetes.md, which must replace every pod."""
+        """Follows "Upgrade" in kubernetes-changes.md, which must replace every pod."""
         old = self.chat.uids()
         self.file.write_text(values)
         output = self.follow(self.upgrade_commands)

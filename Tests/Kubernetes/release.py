@@ -152,7 +152,7 @@ class Release(InstalledRelease):
         return self.kubelet.newest(self.namespace, f"chat-{ordinal}")
 
     def replace_volume(self, ordinal: int) -> None:
-        """Follows kubernetes.md: a new pod that has got no claim is deleted once more."""
+        """Follows kubernetes-changes.md: a new pod that has got no claim is deleted once more."""
         name, claim = f"chat-{ordinal}", f"data-chat-{ordinal}"
         old = self.uids()[name]
         self.kubectl("delete", "pvc", claim, "--wait=false")
