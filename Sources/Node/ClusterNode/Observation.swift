@@ -310,7 +310,7 @@ extension Observation: Loggable {
             standsAside
             ? ". This node may be the only one with what was forgotten, so it takes no part. To"
                 + " give that up and follow the cluster, move its data directory away: see"
-                + " emergencies.md in the manual"
+                + " disk-copies.md in the manual"
             : ""
         return .error(
             "storage.detected_peer_rollback",
