@@ -108,21 +108,10 @@ struct RoleTests {
             (OperationTable.endpoints + RoleScene.variants + [RoleScene.leaving, RoleScene.expiry])
             .sorted()
         let columns = try Role.allCases.map { try Self.column(of: $0, endpoints, in: scene) }
-        var byRole: [(call: String, cells: [String])] = []
-        var forAnyUser: [(call: String, cells: [String])] = []
-        let users: [Role] = Role.active.filter { $0 != .bot }
-        let shown: [Role] = [.nobody, .member, .disabled, .bot]
-        for (row, endpoint) in endpoints.enumerated() {
-            let cells: [String] = columns.map { $0.cells[row] }
-            let results = [Role: String](uniqueKeysWithValues: zip(Role.allCases, cells))
-            if users.allSatisfy({ results[$0] == results[Role.member] }) {
-                forAnyUser.append((call: endpoint, cells: shown.compactMap { results[$0] }))
-            } else {
-                byRole.append((call: endpoint, cells: cells))
-            }
+        let found = endpoints.enumerated().map { row, endpoint in
+            "| `\(endpoint)` | \(columns.map { $0.cells[row] }.joined(separator: " | ")) |"
         }
-        try RolesPage.expectMerged(byRole, label: "")
-        try RolesPage.expectMerged(forAnyUser, label: "any user: ")
+        try RolesPage.expect(found, beginningWith: "| `")
         let heading = "| Call | \(Role.allCases.map(\.rawValue).joined(separator: " | ")) |"
         try RolesPage.expect([heading], beginningWith: "| Call | nobody")
         // The search does find the texts where they belong.
@@ -209,7 +198,7 @@ struct RoleTests {
         }
         // The owner has neither an identity nor an address, so these get 403 with the right too.
         let lacksState = ["DELETE /v1/users/me/password", "POST /v1/users/me/email"]
-        var rows: [(call: String, cells: [String])] = []
+        var rows: [String] = []
         let variants = RoleScene.dataChanges + [RoleScene.deletion, RoleScene.reactionRemoval]
         for endpoint in (OperationTable.endpoints + variants).sorted() {
             var cells = ["none", "403", "403", "no"]
@@ -227,9 +216,9 @@ struct RoleTests {
                     "`\(right.jsonName)`", Self.cell(with), "\(without)", isAudited ? "yes" : "no",
                 ]
             }
-            rows.append((call: endpoint, cells: cells))
+            rows.append("| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
-        try RolesPage.expectMerged(rows, label: "on behalf: ")
+        try RolesPage.expect(rows, beginningWith: "| on behalf: `")
     }
 
     @Test("a server key as itself has the results that the reference names for a group of others")
@@ -247,7 +236,7 @@ struct RoleTests {
         let calls = (OperationTable.endpoints + RoleScene.variants).filter {
             $0.contains("/chats/{id}")
         }
-        var rows: [(call: String, cells: [String])] = []
+        var rows: [String] = []
         for endpoint in (calls + others).sorted() {
             let cells = try keys.map { key in
                 scene.persons[.outsider] = key
@@ -255,9 +244,9 @@ struct RoleTests {
                 let isAudited = try Self.isAudited(endpoint, in: &after, as: "shop")
                 return Self.cell(response.status) + (isAudited ? "†" : "")
             }
-            rows.append((call: endpoint, cells: cells))
+            rows.append("| as itself: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
-        try RolesPage.expectMerged(rows, label: "as itself: ")
+        try RolesPage.expect(rows, beginningWith: "| as itself: `")
     }
 
     @Test("a chat of others cannot be told from one that does not exist")

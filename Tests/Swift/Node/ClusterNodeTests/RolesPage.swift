@@ -8,22 +8,6 @@ enum RolesPage {
     /// Several tests rewrite the one file, and run in parallel.
     private static let lock = NSLock()
 
-    static func expectMerged(_ results: [(call: String, cells: [String])], label: String) throws {
-        var merged: [(calls: [String], cells: [String])] = []
-        for result in results {
-            if let place = merged.firstIndex(where: { $0.cells == result.cells }) {
-                merged[place].calls.append(result.call)
-            } else {
-                merged.append((calls: [result.call], cells: result.cells))
-            }
-        }
-        let rows: [String] = merged.map { row in
-            let calls: String = row.calls.joined(separator: "`, `")
-            return "| \(label)`\(calls)` | \(row.cells.joined(separator: " | ")) |"
-        }
-        try expect(rows, beginningWith: "| \(label)`")
-    }
-
     /// Compares `rows` with the lines of the page that begin with `prefix`.
     static func expect(_ rows: [String], beginningWith prefix: String) throws {
         lock.lock()
