@@ -1,4 +1,5 @@
-"""The manual's tables of metrics, problems and commands are what clusterctl prints.
+"""The manual's tables of metrics, problems and commands are what clusterctl prints, and those of
+nemeses and plans' keys are what `chaos --list` prints.
 
 `REWRITE=1 scripts/test nodes tables` updates them. It starts no cluster.
 """
@@ -10,6 +11,14 @@ import subprocess
 import unittest
 
 from harness.nodes import PROGRAMS, ROOT
+
+# The manual leaves out what only the simulator takes.
+SIMULATOR_KEYS = {
+    "roundTripMilliseconds", "nodeChanges", "acquaintances", "scenes", "push", "deletions", "check",
+    "thefts", "revocations", "readers", "phones", "bucket", "addsBucket", "rollingUpgrade",
+    "newMachines", "largePercent", "deadNode", "badVoter", "interruptedMove", "idleLocks",
+    "lastCopies", "busyBackups", "suppliedRuns", "returnsToCopies",
+}
 
 
 def printed(*words: str) -> str:
@@ -24,6 +33,15 @@ def command_row(line: str) -> str:
     """The row for a line of `clusterctl help`."""
     synopsis, summary = re.split(r" {2,}", line.strip())
     return row(f"`{synopsis}`", summary)
+
+
+def listed_by_chaos(heading: str) -> list[str]:
+    """The lines of the section of `chaos --list` whose heading begins with these words."""
+    result = subprocess.run(
+        [PROGRAMS / "chaos", "--list"], capture_output=True, text=True, check=True
+    )
+    [section] = [part for part in result.stdout.split("\n\n") if part.startswith(heading)]
+    return [line.strip() for line in section.splitlines()[1:]]
 
 
 class Tables(unittest.TestCase):
@@ -42,6 +60,42 @@ class Tables(unittest.TestCase):
     def compare_rows(self, page: str, header: str, rows: list[str]) -> None:
         self.assertGreater(len(rows), 20)
         self.compare(page, rf"^{re.escape(header)}.*\n.*\n((?:\|.*\n)*)", "".join(rows))
+
+    def compare_named_rows(self, page: str, header: str, rows: dict[str, str]) -> None:
+        """Compares all tables with this header. The page says in which one each name stands."""
+        start = rf"^{re.escape(header)}\n.*\n"
+        text = (ROOT / "Sources/Manual" / page).read_text()
+        tables = [
+            re.findall(r"^\| `(\w+)`", body, re.MULTILINE)
+            for body in re.findall(start + r"((?:\|.*\n)+)", text, re.MULTILINE)
+        ]
+        self.assertCountEqual(
+            [name for names in tables for name in names],
+            list(rows),
+            f"each name needs one row in {page}: write | `name` |, and REWRITE=1 fills it in",
+        )
+        for names in tables:
+            pattern = start + rf"(\| `{names[0]}`.*\n(?:\|.*\n)*)"
+            self.compare(page, pattern, "".join(rows[name] for name in names))
+
+    def test_the_manual_has_each_nemesis(self) -> None:
+        rows = {}
+        for line in listed_by_chaos("nemeses"):
+            [(name, suite, text, keys)] = re.findall(r"^(\w+) +(\w+) +(.*) \[([\w ]*)\]$", line)
+            quoted = ", ".join(f"`{key}`" for key in keys.split())
+            if suite != "simulate":
+                rows[name] = row(f"`{name}`", suite, text, quoted)
+        header = "| Nemesis | Runs in | What it does | Keys |"
+        self.compare_named_rows("chaos-nemeses.md", header, rows)
+
+    def test_the_manual_has_each_key_of_a_plan(self) -> None:
+        rows = {}
+        for line in listed_by_chaos("keys of a plan"):
+            key, meaning = re.split(r" {2,}", line)
+            name, _, default = key.partition(": ")
+            if name not in SIMULATOR_KEYS:
+                rows[name] = row(f"`{name}`", default, meaning)
+        self.compare_named_rows("chaos-nemeses.md", "| Key | Default | Meaning |", rows)
 
     def test_the_manual_has_each_metric(self) -> None:
         rows = [

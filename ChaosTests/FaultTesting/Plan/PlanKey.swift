@@ -20,7 +20,7 @@ public struct PlanKey: Sendable {
 
     public let name: String
     let place: Place
-    /// The key's description in `chaos --list`.
+    /// The key's description in `chaos --list` and in the manual.
     public let meaning: String
     let draw: Draw
 

@@ -3,6 +3,8 @@ import FaultTesting
 import SystemIO
 
 /// `chaos --list`: what a plan can say, and the plans that there are.
+///
+/// `Tests/Nodes/test_tables.py` copies the keys and nemeses into the manual's `chaos-nemeses.md`.
 enum ListCommand {
     /// - Returns: the exit status.
     static func run() -> Int32 {

@@ -24,7 +24,7 @@ struct Nemesis {
     /// The keys that a step may have. `seconds` is among them for all lasting faults.
     let keys: [Key]
     /// What the nemesis does, what `value` means, and what the plan needs for it. `chaos --list`
-    /// shows this text, and adds the range of `value` from `NemesisKind.values`.
+    /// and the manual show this text, and add the range of `value` from `NemesisKind.values`.
     let summary: String
 
     init(
