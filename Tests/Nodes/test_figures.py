@@ -17,15 +17,30 @@ import overhead
 from figures import lines, measuring, outputs, pages, results
 from figures.rows import ROWS
 
+# The tables leave out a figure that the data file lacks. Only these new ones may be missing.
+UNMEASURED = {
+    ("sends", "nats osync_pub_16x16_all3 ops_s"),
+    ("sends", "nats osync_pub_16x16_all3 p50_us"),
+    ("sends", "nats osync_pub_16x16_all3 srv_cpu_s_100k"),
+    ("accepted", "node_mib"),
+    ("accepted", "groups"),
+    ("accepted", "stop_s"),
+    ("accepted", "kill_s"),
+}
+
 
 class Tables(unittest.TestCase):
     def test_both_pages_show_the_data_file(self):
         for page, text in pages.render(results.load()).items():
             self.assertEqual(page.read_text(), text, "run scripts/bench --tables")
 
-    def test_the_file_has_only_shown_figures_and_their_origins(self):
-        for name, result in results.load().items():
-            self.assertLessEqual(set(result.figures), set(lines.figures_of(name)))
+    def test_the_file_has_exactly_the_shown_figures_and_their_origins(self):
+        stored = results.load()
+        shown = {(row, figure) for row in ROWS for figure in lines.figures_of(row)}
+        measured = {(row, figure) for row, result in stored.items() for figure in result.figures}
+        self.assertEqual(measured & UNMEASURED, set(), "remove these from UNMEASURED")
+        self.assertEqual(measured | UNMEASURED, shown)
+        for name, result in stored.items():
             self.assertTrue(result.figures and result.version and result.machine, name)
             self.assertRegex(result.commit, r"[0-9a-f]{8}")
             for word in f"{result.command} {ROWS[name].command}".split():
