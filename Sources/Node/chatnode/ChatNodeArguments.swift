@@ -80,7 +80,8 @@ struct ChatNodeArguments {
                 }
             case "--halt":
                 guard let entry = logEntry(rest.popFirst() ?? ""), halts[entry.group] == nil else {
-                    return .wrong("--halt needs GROUP:INDEX, such as g100:812, once for a group")
+                    return .wrong(
+                        "--halt needs GROUP:INDEX[:ERA], such as g100:812, once for a group")
                 }
                 halts[entry.group] = (entry.index, entry.era)
             case "--config":

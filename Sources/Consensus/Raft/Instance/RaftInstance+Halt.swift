@@ -7,8 +7,8 @@ public import Base
 // goes on with that log. Or a recovery gives up the entry and all later ones. Like a superseded
 // replica, a halted one still announces itself, and so learns that another has recovered the group.
 extension RaftInstance {
-    /// Halts the replica, unless it cannot be the one that the operator means: it is empty, its
-    /// snapshot covers the index, the entry is none for the state machine, or it is in a later era.
+    /// Halts the replica, unless it cannot be the one that the operator means: it is empty or in a
+    /// later era, its snapshot covers the index, or the entry is not for the state machine.
     /// A recovery reuses indexes and begins an era, so the same order does nothing afterwards.
     ///
     /// - Precondition: the replica has just started, and has taken no part in its group yet.
