@@ -28,8 +28,8 @@ extension MessageQuery {
 
 /// Serves users' queries from this node's own replica, at a read index from the leader.
 ///
-/// Whatever this node cannot serve goes to the leader: if its replica lags or was split, or if
-/// the reading of history files fails or is slow.
+/// Whatever this node cannot serve goes to the leader: if its replica lags or was split, or if a
+/// history file is missing, already purged, damaged or slow to read.
 extension NodeInstance {
     mutating func submitRead(_ wanted: MessageRead, of query: MessageQuery, at moment: Moment) {
         let group: ReplicaGroupID = wanted.place.group

@@ -47,7 +47,7 @@ struct PendingWork: Sendable {
         case mailTest(ConnectionID)
     }
 
-    /// A read of files that is given up because it takes too long. A leader's queries are not among
+    /// A read of files that is given up because the disk hangs. A leader's queries are not among
     /// these: the routers that sent them try again at the next leader, or let them fail.
     enum LateReading: Sendable {
         /// Ask the group's leader instead. The local read's result will be ignored.
@@ -62,9 +62,6 @@ struct PendingWork: Sendable {
     /// A lookup is given up after this time. By then another voter has taken over the leadership,
     /// if one can, and the held commands go to it.
     private static let lookupTimeoutSeconds = 8
-    /// A follower's read of a page is given up after this time, even if the disk makes progress.
-    /// No router has that read, so nothing else limits its wait for a worker or a missing block.
-    private static let localReadTimeoutSeconds: Int = 2
 
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
     /// The id of the newest job.
@@ -87,16 +84,14 @@ struct PendingWork: Sendable {
 
     mutating func end(_ work: WorkID) -> Purpose? { purposes.removeValue(forKey: work) }
 
-    /// Returns the reads to give up. Call it once a second.
+    /// Returns the reads to give up because the disk hangs. Call it once a second.
     mutating func takeLateReadings(_ disk: DiskWatch) -> [LateReading] {
-        let lastSlow: UInt64 = earlierLasts[earlierLasts.count - Self.localReadTimeoutSeconds]
         let lastLate = earlierLasts.removeFirst()
         earlierLasts.append(last)
-        let isStalled: Bool = disk.isStalled(.reading)
+        guard disk.isStalled(.reading) else { return [] }
         var late: [LateReading] = []
         for (work, purpose) in purposes {
-            guard isStalled || work.rawValue <= lastSlow else { break }
-            if isStalled, case .download(let request, let group, let query) = purpose {
+            if case .download(let request, let group, let query) = purpose {
                 purposes[work] = nil
                 // A request that names its chat goes on to a successor if the group ends.
                 let again = query.chat.map { ClusterRequest.query(query, chat: $0) }
@@ -104,9 +99,7 @@ struct PendingWork: Sendable {
             } else if case .localRead(let wanted, _) = purpose {
                 purposes[work] = nil
                 late.append(.localRead(wanted))
-            } else if isStalled, work.rawValue <= lastLate,
-                case .lookup(_, _, _, let reading) = purpose
-            {
+            } else if case .lookup(_, _, _, let reading) = purpose, work.rawValue <= lastLate {
                 late.append(.lookup(work, refusal: reading.refusal))
             }
         }

@@ -193,7 +193,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:
             "The node takes no part in some groups or in all. It does not recover by itself."
-        case .replicasDiffer: "Users may read different data on different nodes."
+        case .replicasDiffer: "Users may read different data after a change of leader."
         case .diskFull:
             "The node serves reads. Groups need a majority of nodes with space to take writes."
         case .diskStalled: "The node leads no groups. Its groups have one replica fewer."

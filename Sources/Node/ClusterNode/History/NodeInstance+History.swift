@@ -142,7 +142,7 @@ extension NodeInstance {
             // Have the replicas handle their queued requests again.
             replicas.isAsked = true
         case .maintenance(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
-        case nil: break  // It took too long, and was given up.
+        case nil: break  // It was given up while the disk hung.
         case let other?: unreachable("a reading ended for \(other)")
         }
     }

@@ -118,9 +118,6 @@ struct HangingDiskTests {
         var story = try Story()
         story.cluster.hang(.reading, on: 1)
         #expect(try story.cluster.texts(of: story.chat, by: story.anna, at: 1) == story.texts)
-        // The page has a time limit of its own, because a busy disk never counts as stalled.
-        #expect(story.cluster.stalls(on: 1) == [])
-        story.cluster.pass(.seconds(4))
         #expect(story.cluster.stalls(on: 1) == [.reading])
     }
 
