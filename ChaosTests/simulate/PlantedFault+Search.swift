@@ -74,12 +74,6 @@ extension PlantedFault {
             (.raft, "ConfirmationsAreValid", "a superseded replica confirms no leader")
         case .confirmationMatchedByNode:
             (.raft, "ConfirmationsAreValid", "a wiped node does not confirm as its former voter")
-        case .supersededReplicaServes:
-            (.raft, "ConfirmationsAreValid", "a superseded replica serves no read")
-        case .readServedBeforeIndex:
-            (.plan("distant_follower"), "Linearizable", "a follower applies the read index first")
-        case .readJoinsSentQuestion:
-            (.plan("distant_follower"), "Linearizable", "a read index is asked for after the read")
         case .tornTailTakenForDamage: (.log, "DamageIsReal", "recovery cuts a torn last batch")
         case .damageTakenForTornTail:
             (.log, "DamageIsNoticed", "recovery never cuts damaged acknowledged data")

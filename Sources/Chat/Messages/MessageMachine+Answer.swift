@@ -76,12 +76,6 @@ extension MessageMachine {
         return reading.answerFromMemory.map { .now($0.encoded()) } ?? .reading(reading)
     }
 
-    /// The unflushed bytes that searches have scanned here since the last call, for the leader.
-    public mutating func takeScannedBytes() -> Int { openScans.takeBytes() }
-
-    /// Counts what searches have scanned at a follower.
-    public mutating func addScanned(bytes: Int) { openScans.add(bytes: bytes) }
-
     public mutating func takeBadges() -> [BadgeShare] { exchange(&badges, with: []) }
 
     /// Answers at once if that is quick and needs no history file. Otherwise it returns the reading

@@ -86,8 +86,8 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var newestFlushedID = WallTime.zero
     /// The time of the newest entry in any chat.
     private(set) var newestEntryTime = WallTime.distantPast
-    /// How many bytes of unflushed entries searches have scanned, for lack of an index. It is not
-    /// replicated state: a follower passes its count on to the leader, which orders flushes.
+    /// How many bytes of unflushed entries searches have scanned, for lack of an index. Only
+    /// leaders count this, so it is not replicated state.
     var openScans = OpenScans()
     /// A badge is the unread total on an app's icon. These are the chats that this leader has
     /// counted for badges since the last `takeBadges`. If one of them changes, its badge may need a

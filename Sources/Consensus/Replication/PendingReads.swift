@@ -92,6 +92,4 @@ struct QueuedRequest: Sendable {
     var needsReply = true
     /// Set only for a query: see `RoutedRequest.confirmation`.
     var confirmation: LeaderConfirmation?
-    /// Set only for a query: the replica answers with a `ReadIndex`, and asks no state machine.
-    var wantsReadIndex: Bool = false
 }

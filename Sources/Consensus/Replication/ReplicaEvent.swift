@@ -10,8 +10,6 @@ public enum ReplicaEvent: Sendable {
     case receivedPieceResult(SnapshotPieceResult, from: RaftMember, to: ReplicaID)
     /// The rate limiter lets the next piece of the snapshot go to this follower.
     case pieceAllowed(to: RaftMember)
-    /// The leader has answered this node's question for its read index.
-    indirect case receivedReadIndex(ReadIndex)
     case timeAdvanced
     /// An iteration of the node's event loop has ended. Requests that are marked as deferrable may
     /// wait for up to `deferral`, to share a batch with later ones. With zero, nothing waits.
@@ -86,7 +84,6 @@ extension ReplicaInstance {
         case .receivedPieceResult(let result, let member, let replica):
             guard replica == raft.identity.replica else { return }
             receive(result, from: member, at: now, into: &directives)
-        case .receivedReadIndex(let read): receive(read, at: now, into: &directives)
         case .timeAdvanced: timeDidAdvance(to: now, into: &directives)
         case .turnEnded(let clock, let deferral):
             endTurn(clock: clock, deferral: deferral, at: now, into: &directives)

@@ -174,9 +174,6 @@ extension ReplicaInstance {
         var refusal = resultAfterEnd
         if isPlanted(.endedGroupAnswersRead) { refusal = nil }
         if let refusal { return .reply(query.requester, refusal) }
-        if query.wantsReadIndex {
-            return .reply(query.requester, .done(presentReadIndex.encoded()))
-        }
         return switch machine.serve(query.payload) {
         case .now(let answer): .reply(query.requester, .done(answer))
         case .reading(let reading): .read(reading, for: query.requester)

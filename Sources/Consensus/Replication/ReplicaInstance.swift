@@ -60,8 +60,6 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var raftBuffers = DoubleBuffer<RaftDirective>()
     /// The last log time that this node gave to a command as a leader.
     var stamped: WallTime
-    /// The time that this leader's queries take as the present.
-    var queryTime: WallTime = WallTime(milliseconds: 0)
     var queuedCommands: [QueuedRequest] = []
     var queuedQueries: [QueuedRequest] = []
     /// Until this time, deferrable commands wait for an urgent command, whose append and sync they
@@ -201,8 +199,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         into directives: inout [ReplicaDirective]
     ) {
         refuseCommandsIfEnded(into: &directives)
-        queryTime = max(clock.correction(of: stamped) ?? stamped, clock.time)
-        machine.setQueryTime(queryTime)
+        machine.setQueryTime(max(clock.correction(of: stamped) ?? stamped, clock.time))
         // All requests stay queued while the leader waits for a new timeline, or for rules in a
         // format that it serves. A new group's first rules and a flush hold up only commands.
         if awaitsTimeline {

@@ -45,12 +45,6 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case supersededReplicaConfirms
     /// The query of a new replica on a wiped disk counts as that of its node's former voter.
     case confirmationMatchedByNode
-    /// A follower serves reads although it knows that the group was recovered.
-    case supersededReplicaServes
-    /// A follower serves a read before it has applied the leader's read index.
-    case readServedBeforeIndex
-    /// A read takes the read index of a question that had left before the read began.
-    case readJoinsSentQuestion
 
     // MARK: The write-ahead log
 

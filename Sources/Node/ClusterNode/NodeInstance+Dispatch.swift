@@ -209,7 +209,7 @@ extension NodeInstance {
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
             (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.coldBytes, _),
-            (.localRead, _), (.successor, _), (.splitTrial, _), (.gathering, _),
+            (.successor, _), (.splitTrial, _), (.gathering, _),
             (.rebuild, _), (.mailTest, _), (.admin, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }

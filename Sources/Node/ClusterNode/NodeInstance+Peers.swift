@@ -129,25 +129,19 @@ extension NodeInstance {
         }
     }
 
-    private mutating func handleRequest(
-        in section: PeerSection, from node: NodeID, at moment: Moment
-    ) throws(DecodeFailure) {
+    private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
         let request = try RoutedRequest(group: section.group, decoding: section.body)
         // Only membership groups take decisions, which are commands that are answered once a
         // message group has applied their change. A request must not have the number of a
         // coordination proposal, or the result would go to `CoordinationServer` instead of the
         // sender.
         guard request.kind != .decision || GroupNumbers.storesAccounts(request.group),
-            request.kind != .readIndex || GroupNumbers.storesMessages(request.group),
             !CoordinationServer.isProposal(request.request)
         else {
             let what = "\(request.kind) \(request.request) for \(request.group)"
             throw .invalid(what: what, offset: 0)
         }
-        if request.kind == .readIndex {
-            try replicas.addScanReport(request.payload, of: request.group)
-        }
-        handleRequest(request, from: node, at: moment)
+        return request
     }
 
     /// Passes a section to its component. Throws if the section does not decode.
@@ -171,7 +165,7 @@ extension NodeInstance {
         case .reply where group == Gathering.group:
             let (request, result) = try RequestResult.decode(section.body)
             gathered(result, for: request, from: node, at: moment)
-        case .request: try handleRequest(in: section, from: node, at: moment)
+        case .request: handleRequest(try Self.request(in: section), from: node, at: moment)
         case .reply:
             let (request, result) = try RequestResult.decode(section.body)
             router.received(result, for: request, to: group, from: node, at: moment.monotonic)

@@ -24,17 +24,11 @@ extension NodeInstance {
     {
         let now = moment.monotonic
         func route(
-            _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
-            _ repetition: Repetition = .harmless
+            _ payload: Bytes, to group: ReplicaGroupID, _ partition: PartitionID? = nil,
+            as kind: RoutedRequest.Kind, _ repetition: Repetition = .harmless
         ) {
-            let handling: RequestHandling = self.handling(repetition, for: purpose)
-            router.submit(payload, to: (group, nil), as: kind, handling, for: purpose, at: now)
-        }
-        func lookUp(_ query: MessageQuery, in group: ReplicaGroupID, _ partition: PartitionID?) {
-            let wanted: MessageRead = MessageRead(
-                payload: query.encoded(), place: (group, partition),
-                handling: handling(.harmless, for: purpose), purpose: purpose)
-            submitRead(wanted, of: query, at: moment)
+            let (place, handling) = ((group, partition), handling(repetition, for: purpose))
+            router.submit(payload, to: place, as: kind, handling, for: purpose, at: now)
         }
         func call(_ wanted: AccountCall.Request) {
             accountRequests.begin(wanted, for: purpose, tables.accounts, at: now)
@@ -59,17 +53,15 @@ extension NodeInstance {
             finish(purpose, with: .message(.marked), at: moment)
         case .query(let query, let chat):
             let place = tables.partitions.place(of: chat)
-            lookUp(query, in: place.group, place.partition)
-        case .groupQuery(let query, let group): lookUp(query, in: group, nil)
+            route(query.encoded(), to: place.group, place.partition, as: .query)
+        case .groupQuery(let query, let group): route(query.encoded(), to: group, as: .query)
         case .merged(let query, let partitions):
             let (whole, subrequests) = mergedQueries.begin(
                 query, in: partitions, tables.partitions, for: purpose)
             let handling = self.handling(.harmless, for: purpose)
             for (group, payload) in subrequests {
-                let part: MessageRead = MessageRead(
-                    payload: payload, place: (group, nil), handling: handling,
-                    purpose: .subrequest(of: whole, group))
-                submitRead(part, of: query, at: moment)
+                let part = RequestPurpose.subrequest(of: whole, group)
+                router.submit(payload, to: (group, nil), as: .query, handling, for: part, at: now)
             }
         case .list(let wanted):
             guard case .gateway(let number) = purpose else { unreachable("a list for \(purpose)") }
@@ -115,8 +107,7 @@ extension NodeInstance {
         case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
         case .gateway, .post, .subrequest, .step, .crossPartition, .blocks, .applyChange,
             .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead, .backup,
-            .barrier, .renewal, .sweep, .maintenance, .reconciliation, .attachmentHold, .unawaited,
-            .readIndex:
+            .barrier, .renewal, .sweep, .maintenance, .reconciliation, .attachmentHold, .unawaited:
             false
         }
     }
@@ -129,7 +120,7 @@ extension NodeInstance {
     /// carried out. A chat list counts as the node's own if an operator has asked for it.
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
         switch purpose {
-        case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step, .readIndex: .user
+        case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step: .user
         case .list(let list), .heads(let list, _):
             admin.read { $0.awaitsList(list) } ? .node : .user
         case .hook, .crossPartition, .blocks, .marks, .applyChange, .removeRecord, .revocations,
@@ -156,7 +147,7 @@ extension NodeInstance {
                 handleRequest(request, from: node, at: moment)
             } else if peers.isOpen(node, .bulk) {
                 // The read has begun by now, so the replica's present state counts for it.
-                if request.kind.isRead, tables.format.has(.confirmingQueries), takesPart {
+                if request.kind == .query, tables.format.has(.confirmingQueries), takesPart {
                     request.confirmation = replicas.confirmation(of: node, in: request.group)
                 }
                 peers.send(request, to: node)
@@ -198,7 +189,7 @@ extension NodeInstance {
             takesPart && (stopping == nil || isOwnTreeRead) && replicas.isLeader(of: request.group)
             && mayLead(request.group)
         let refusal =
-            isLeader && !request.kind.isRead
+            isLeader && request.kind != .query
             ? refusalOfCommands(in: request.group) ?? refusalOfVoters(for: request, at: moment)
                 ?? storage.refusalOfLongCommand(bytes: request.payload.count, at: moment.monotonic)
             : nil
@@ -221,9 +212,6 @@ extension NodeInstance {
             replicas.ask(
                 request.payload, for: requester, in: request.group,
                 confirmedBy: request.confirmation)
-        case .readIndex:
-            replicas.askReadIndex(
-                of: request.group, for: requester, confirmedBy: request.confirmation)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)
@@ -256,7 +244,7 @@ extension NodeInstance {
     /// retried takes a shorter path. If the router has retried a message, its first attempt may
     /// have stored it. `excuseRepeat` then corrects the answer, so that the client is not told of a
     /// duplicate or a refusal that only the retry has caused.
-    mutating func requestFinished(
+    private mutating func requestFinished(
         _ purpose: RequestPurpose, _ result: RequestResult, _ submitted: SubmittedRequest,
         at moment: Moment
     ) {
@@ -267,9 +255,6 @@ extension NodeInstance {
             answer(request, of: sender, in: chat, with: &posted, at: moment)
             buffers.recipients = posted.recipients
             return
-        }
-        if case .readIndex(let question) = purpose {
-            return questionFinished(question, with: result, in: submitted.group, at: moment)
         }
         if case .overloaded = result { countShed(purpose) }
         var response = decode(result, from: submitted.group, as: submitted.kind)
@@ -364,7 +349,6 @@ extension NodeInstance {
             coordination?.countRenewals(replicas, at: moment.monotonic)
         case .treeRead(let connection, let subject):
             treeReadBarrierEnded(subject, for: connection, response, at: moment)
-        case .readIndex: unreachable("a read index as a response")
         case .unawaited: break
         }
     }

@@ -152,9 +152,8 @@ extension NodeInstance {
     @inline(__always) private static func forEachTimerWithoutStep(_ timer: Timer) {
         // `checkClocks` fences the node before any other work.
         timer("fence", { $0.fenceDeadline }, { _, _ in })
-        // `endTurn` sends the pieces of snapshots, asks for read indexes, and proposes requests.
+        // `endTurn` sends the pieces of snapshots, and proposes requests.
         timer("snapshots", { $0.replicas.nextPieceDeadline }, { _, _ in })
-        timer("reads", { $0.readsDeadline }, { _, _ in })
         timer("requests", { $0.requestsDeadline }, { _, _ in })
         // `leaveIfDue` and `endStopIfDue` come after all other work.
         timer("stop", { $0.nextStopDeadline }, { _, _ in })
@@ -194,10 +193,6 @@ extension NodeInstance {
     @inline(__always) private var fenceDeadline: Instant? {
         guard !isFenced else { return nil }
         return Fence.deadline(confirmedUntil: coordination?.session.confirmedUntil)
-    }
-
-    @inline(__always) private var readsDeadline: Instant? {
-        localReads.read { $0.hasCollected } ? Instant(nanoseconds: 0) : nil
     }
 
     /// An answer at the end of an iteration may have led to another request, which needs another

@@ -43,7 +43,6 @@ public struct NodeInstance: Sendable {
     // Replicated state.
     var replicas: ReplicaSet
     var router: RequestRouter<RequestPurpose>
-    var localReads: Boxed<LocalReads<MessageRead>> = Boxed(LocalReads())
     var tables: ClusterTables
 
     // Work across groups and nodes.
@@ -234,7 +233,6 @@ public struct NodeInstance: Sendable {
         while let piece = replicas.nextPiece(at: moment.monotonic) {
             drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
         }
-        askForReadIndexes(at: moment)
         if replicas.hasDirectives || router.hasDirectives {
             dispatch(at: moment, into: &directives)
         }

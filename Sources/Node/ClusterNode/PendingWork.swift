@@ -30,8 +30,6 @@ struct PendingWork: Sendable {
         case maintenance(BucketMaintenance.Ticket)
         /// A query that needs data from history files.
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
-        /// Such a query of this node, which its own replica serves as a follower.
-        indirect case localRead(MessageRead, any HistoryReading)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)
         /// Bytes of an attachment part that is only in the bucket.
@@ -47,13 +45,11 @@ struct PendingWork: Sendable {
         case mailTest(ConnectionID)
     }
 
-    /// A read of files that is given up because the disk hangs. A leader's queries are not among
-    /// these: the routers that sent them try again at the next leader, or let them fail.
+    /// A read of files that is given up because the disk hangs. Queries are not among these: the
+    /// routers that sent them try again at the next leader, or let them fail.
     enum LateReading: Sendable {
         /// Ask the group's leader instead. The local read's result will be ignored.
         case download(RequestID, ClusterRequest)
-        /// Likewise, for a query.
-        case localRead(MessageRead)
         /// End the lookup with this refusal, so that it no longer holds up the commands of its
         /// chat.
         case lookup(WorkID, refusal: Bytes)
@@ -96,9 +92,6 @@ struct PendingWork: Sendable {
                 // A request that names its chat goes on to a successor if the group ends.
                 let again = query.chat.map { ClusterRequest.query(query, chat: $0) }
                 late.append(.download(request, again ?? .groupQuery(query, group)))
-            } else if case .localRead(let wanted, _) = purpose {
-                purposes[work] = nil
-                late.append(.localRead(wanted))
             } else if case .lookup(_, _, _, let reading) = purpose, work.rawValue <= lastLate {
                 late.append(.lookup(work, refusal: reading.refusal))
             }

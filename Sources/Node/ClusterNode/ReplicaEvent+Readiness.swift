@@ -13,7 +13,7 @@ extension ReplicaEvent {
         case .received, .receivedPiece, .receivedPieceResult, .pieceAllowed, .timeAdvanced,
             .turnEnded, .peerUnreachable, .peerRefused, .bulkLinkLost, .snapshotWanted,
             .recoveryOrdered, .groupRecovered, .rulesWanted, .bootstrapAllowed, .stopBegan,
-            .endWanted, .retired, .receivedReadIndex:
+            .endWanted, .retired:
             false
         }
     }

@@ -17,8 +17,6 @@ enum RequestPurpose: Sendable {
     /// A command with which the gateway reserves an attachment that a client's call is about to
     /// use. Its response is held back while a backup captures the groups' states.
     case attachmentHold(RequestID)
-    /// A question of `LocalReads`, for the reads that this node's replica is to serve.
-    case readIndex(RequestID)
     /// A request of the `HookDispatcher`.
     case hook(RequestID)
     /// One message group's share of a query whose answers `MergedQueries` merges.

@@ -49,8 +49,6 @@ extension ClusterResponse {
         _ bytes: Bytes, from group: ReplicaGroupID, as kind: RoutedRequest.Kind
     ) throws(DecodeFailure) -> ClusterResponse {
         switch (group, kind) {
-        case (_, .readIndex):
-            throw DecodeFailure.invalid(what: "a read index as a response", offset: 0)
         case (GroupNumbers.coordination, _):
             .treeIndex(try CoordinationCounts(decoding: bytes).through)
         case (_, .query) where GroupNumbers.storesAccounts(group):

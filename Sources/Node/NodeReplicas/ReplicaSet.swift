@@ -376,56 +376,6 @@ public struct ReplicaSet: Sendable {
         }
     }
 
-    // MARK: Reads at followers
-
-    /// Whether this node should ask for the group's read index, instead of sending it a query.
-    public mutating func expectsToServe(_ group: ReplicaGroupID) -> Bool {
-        guard case .messages(let index)? = slots[group] else { return false }
-        return messages[index].expectsToServe
-    }
-
-    /// The payload of a question for the read index: see `RoutedRequest.Kind.readIndex`.
-    public mutating func takeScanReport(of group: ReplicaGroupID) -> Bytes {
-        var bytes: Int = 0
-        if case .messages(let index)? = slots[group] {
-            bytes = messages[index].takeFromMachine { $0.takeScannedBytes() }
-        }
-        var writer: ByteWriter = ByteWriter()
-        writer.write(UInt32(clamping: bytes))
-        return writer.take()
-    }
-
-    /// Counts what another node's `takeScanReport` has returned.
-    public mutating func addScanReport(_ report: Bytes, of group: ReplicaGroupID)
-        throws(DecodeFailure)
-    {
-        var reader: ByteReader = ByteReader(report)
-        let bytes: Int = Int(try reader.read(UInt32.self))
-        try reader.expectEnd()
-        guard case .messages(let index)? = slots[group] else { return }
-        messages[index].takeFromMachine { $0.addScanned(bytes: bytes) }
-    }
-
-    public mutating func askReadIndex(
-        of group: ReplicaGroupID, for requester: Requester,
-        confirmedBy confirmation: LeaderConfirmation?
-    ) {
-        guard case .messages(let index)? = slots[group] else { return }
-        isAsked = true
-        messages[index].askReadIndex(for: requester, confirmedBy: confirmation)
-        pulses.recordRequest(to: group)
-    }
-
-    /// The response of this node's replica; nil if the leader must answer.
-    public mutating func serve(_ query: Bytes, at read: ReadIndex, in group: ReplicaGroupID)
-        -> MachineResponse?
-    {
-        guard case .messages(let index)? = slots[group] else { return nil }
-        return messages[index].serve(query, at: read)
-    }
-
-    // MARK: Configurations and events
-
     /// Begins to change the group's Raft configuration.
     ///
     /// - Parameter unableToStore: the nodes whose disks are full or hang.

@@ -47,7 +47,7 @@ extension SimulatedCluster {
                     let sent = request(routed.request, group, from: node, to: other)
                     replies.sent(sent, by: nodes[node].processNumber, into: &violations)
                     try checkHandOver(of: routed, as: sent)
-                    if routed.kind.isRead { countQuery(routed, from: node, to: other) }
+                    if routed.kind == .query { countQuery(routed, from: node, to: other) }
                     if group == GroupNumbers.coordination { slow.treeReader = node }
                 case .reply:
                     let (id, result) = try RequestResult.decode(section.body)

@@ -18,23 +18,13 @@ extension RaftWorld {
     }
 
     /// These runs have no recovery. So a copy of the replica is told of one, and must then no
-    /// longer confirm the leader on `node`, or serve reads at that leader's read index.
+    /// longer confirm the leader on `node`.
     mutating func checkSupersededCopy(of host: Int, confirming node: NodeID) {
         var replica: RaftInstance = hosts[host].raft
         var ignored: [RaftDirective] = []
         let era: Era = replica.era.next(on: node)
         let moment: Instant = hosts[host].clock.monotonic(at: now)
-        let followed: LeaderConfirmation? = replica.confirmation(of: node)
         replica.groupDidRecover(in: era, at: moment, into: &ignored)
-        if let followed {
-            let read: ReadIndex = ReadIndex(
-                leader: followed.leader, term: followed.term, index: replica.commitIndex,
-                time: WallTime(milliseconds: 0))
-            if replica.followsLeader(of: read) {
-                violations.append(
-                    Violation("ConfirmationsAreValid", "n\(host + 1) serves after a recovery"))
-            }
-        }
         guard replica.confirmation(of: node) != nil else { return }
         violations.append(
             Violation("ConfirmationsAreValid", "n\(host + 1) confirms \(node) after a recovery"))

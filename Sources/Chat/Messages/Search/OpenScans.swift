@@ -1,5 +1,3 @@
-internal import Base
-
 /// Counts how much searches have scanned of a group's unflushed entries, which have no search
 /// index.
 ///
@@ -17,8 +15,6 @@ struct OpenScans: Sendable {
 
     /// Whether the scans so far make a flush due.
     var justifyFlush: Bool { bytes >= Self.bytesMaximum }
-
-    mutating func takeBytes() -> Int { exchange(&bytes, with: 0) }
 
     mutating func add(bytes scanned: Int) {
         if scanned >= Self.countedBytesMinimum, !justifyFlush { bytes += scanned }

@@ -44,15 +44,6 @@ extension RaftInstance {
         return confirmation
     }
 
-    /// Whether this replica follows the leader that gave `read`, in that term, and knows of no
-    /// later recovery. It changes nothing, and is `mutating` like `confirmation(of:)`.
-    public mutating func followsLeader(of read: ReadIndex) -> Bool {
-        var knowsLaterEra: Bool = newestEra > era
-        if isPlanted(.supersededReplicaServes) { knowsLaterEra = false }
-        guard role != .leader, !knowsLaterEra, !isRemoved else { return false }
-        return leaderMember == read.leader && term == read.term
-    }
-
     /// The index at which the read that came with `confirmation` may be answered. Nil if the read
     /// needs a round, and so `requestRead`.
     public func readIndex(confirmedBy confirmation: LeaderConfirmation) -> LogIndex? {

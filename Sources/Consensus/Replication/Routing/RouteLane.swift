@@ -12,7 +12,7 @@ enum LaneKind: Int, CaseIterable, Sendable {
     init(_ kind: RoutedRequest.Kind, from origin: RequestHandling.Origin) {
         switch (origin, kind) {
         case (.node, _): self = .own
-        case (.user, .query), (.user, .readIndex): self = .queries
+        case (.user, .query): self = .queries
         case (.user, .command), (.user, .decision): self = .commands
         }
     }

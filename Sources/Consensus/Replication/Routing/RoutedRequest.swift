@@ -11,13 +11,6 @@ public struct RoutedRequest: Hashable, Sendable {
         case decision = 1
         /// A linearizable read.
         case query = 2
-        /// Asks a message group for a `ReadIndex`. The payload is a `UInt32`: the unflushed bytes
-        /// that searches have scanned at the sender since its last question. Needs
-        /// `Feature.localReads`.
-        case readIndex = 3
-
-        /// Whether the request leaves the log as it is.
-        public var isRead: Bool { self == .query || self == .readIndex }
     }
 
     /// This bit is set in the byte that encodes `kind`.

@@ -211,9 +211,6 @@ extension Feature {
     /// Only the leader counts what is unread after a reply, and may leave out the chat's counts.
     /// Before, every replica counted for all followers.
     @inlinable public static var lateReplies: Self { Self(since: .eighth) }
-    /// A follower serves pages from its own state, and asks its leader only for a read index.
-    /// Before, the leader read each page and sent it to the client's node.
-    @inlinable public static var localReads: Self { Self(since: .eighth) }
     /// The rows of a chat list have only the beginning of a long text. Before, they had all of it,
     /// because the gateway showed its hash.
     @inlinable public static var cutRowTexts: Self { Self(since: .eighth) }

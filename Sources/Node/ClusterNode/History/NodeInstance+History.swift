@@ -124,10 +124,6 @@ extension NodeInstance {
             // The state machine may cache the answer.
             replicas.keep(bytes, of: reading, in: group)
             reply(.done(bytes), to: requester, of: group, at: moment)
-        case .localRead(let wanted, let reading):
-            guard !isRefusal else { return sendToLeader(wanted, at: moment) }
-            replicas.keep(bytes, of: reading, in: wanted.place.group)
-            finishRead(wanted, with: .done(bytes), at: moment)
         case .download(let request, let group, _):
             let response = decode(.done(bytes), from: group, as: .query)
             answer(request, with: response, at: moment)

@@ -179,7 +179,6 @@ extension NodeInstance {
         for late in work.takeLateReadings(storage.watch) {
             switch late {
             case .download(let id, let query): submit(query, for: .gateway(id), at: moment)
-            case .localRead(let wanted): sendToLeader(wanted, at: moment)
             case .lookup(let id, let bytes):
                 readingEnded(id, with: bytes, isRefusal: true, at: moment)
             }

@@ -79,11 +79,6 @@ struct SearchTests {
         #expect(!group.machine.wantsFlush)
         for _ in 0..<1_200 { _ = group.machine.serve(search.encoded()) }
         #expect(group.machine.wantsFlush == wantsFlush)
-        // A follower passes its count on to the leader.
-        let scanned = group.machine.takeScannedBytes()
-        #expect(!group.machine.wantsFlush)
-        group.machine.addScanned(bytes: scanned)
-        #expect(group.machine.wantsFlush == wantsFlush)
         group.flush()
         #expect(!group.machine.wantsFlush)
     }

@@ -42,13 +42,12 @@ struct PeerTests {
     }
 
     @Test(
-        "a request of the wrong kind for its group, or with a proposal's number, is rejected",
+        "a decision for a message group, or a request with a proposal's number, is rejected",
         arguments: [
             (RoutedRequest.Kind.decision, GroupNumbers.messages(of: ShardID(0)), RequestID(1)),
             (.decision, GroupNumbers.membership, RequestID(1 << 63)),
             (.command, GroupNumbers.messages(of: ShardID(0)), RequestID(1 << 63)),
             (.query, GroupNumbers.membership, RequestID(1 << 63)),
-            (.readIndex, GroupNumbers.membership, RequestID(1)),
         ])
     func invalidRequest(kind: RoutedRequest.Kind, group: ReplicaGroupID, number: RequestID) throws {
         var cluster = try Cluster()

@@ -29,7 +29,7 @@ struct ConfirmedReadTests {
         return (fewest, try sections.map { try RoutedRequest(group: group, decoding: $0.body) })
     }
 
-    @Test("takes two frames: the request and its answer")
+    @Test("takes two frames: the query and its answer")
     func twoFrames() throws {
         var cluster = try Cluster(3, shards: 1)
         let (frames, queries) = try readPages(in: &cluster)

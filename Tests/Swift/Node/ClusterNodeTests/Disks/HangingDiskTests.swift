@@ -64,7 +64,7 @@ struct HangingDiskTests {
     func `lets another replica answer, and leads again only when its disk does`() throws {
         var story = try Story()
         story.cluster.hang(.reading, on: 0)
-        #expect(try story.cluster.texts(of: story.chat, by: story.anna, at: 0) == story.texts)
+        #expect(try story.cluster.texts(of: story.chat, by: story.anna, at: 1) == story.texts)
         #expect(story.cluster.stalls(on: 0) == [.reading])
         let term = story.term
         #expect(try story.cluster.change(Self.group, .transfer, 1) != "done")
@@ -112,13 +112,6 @@ struct HangingDiskTests {
         story.cluster.resume(.reading, on: 1)
         story.cluster.pass(.seconds(1))
         #expect(story.cluster.stalls(on: 1) == [])
-    }
-
-    @Test(.needsOptimizer) func `has the leader read a page that it began to read itself`() throws {
-        var story = try Story()
-        story.cluster.hang(.reading, on: 1)
-        #expect(try story.cluster.texts(of: story.chat, by: story.anna, at: 1) == story.texts)
-        #expect(story.cluster.stalls(on: 1) == [.reading])
     }
 
     @Test func `alone: ends a lookup, so that its chat goes on`() throws {

@@ -13,7 +13,7 @@ struct SlowReadTests {
     private static let group = GroupNumbers.messages(of: ShardID(0))
     private static let slowRead = NodeEvent.diskProgressed(.slowRead(.seconds(1)))
 
-    /// Each reading of these nodes takes a second. Users read only at the leader's node, so the
+    /// Each reading of these nodes takes a second. Users read only at the group's leader, so the
     /// other nodes have only their probes. Returns the leaders, one after the other.
     private func readSlowly(on nodes: [Int], seconds: Int, _ cluster: inout Cluster) -> [Int] {
         var leaders: [Int] = []

@@ -670,11 +670,6 @@ enum LargestSamples {
 
     static let results: [RequestResult] = [
         .done(bytes(messageAnswers.map { $0.encoded().count }.reduce(0, max))),
-        .done(
-            ReadIndex(
-                leader: RaftMember(node: NodeID(.max), replica: ReplicaID(.max)), term: Term(.max),
-                index: LogIndex(.max), time: WallTime(milliseconds: .max)
-            ).encoded()),
         .notLeader(leader: NodeID(.max)), .overloaded, .lost, .unknown, .diskFull,
         .ended(successors: PartitionMap.balanced(shardsCount: 1_024).shares),
     ]
