@@ -253,8 +253,7 @@ extension ByteWriter {
         expect(heads.count * 384)
         writeList(heads) { writer, head in
             writer.write(head, head.details)
-            guard areWhole, let details = head.details else { return }
-            writer.write(details.lastMessage, details.hasAnswered)
+            if areWhole { head.details?.encodeRest(into: &writer) }
         }
     }
 }
@@ -264,10 +263,7 @@ extension ByteReader {
         try readList { (reader) throws(DecodeFailure) in
             var head: ChatHead = try reader.read()
             head.details = try reader.readOptional()
-            guard areWhole, head.details != nil else { return head }
-            let (message, hasAnswered): (ChatEntry?, Bool) = try reader.readFields()
-            head.details?.lastMessage = message
-            head.details?.hasAnswered = hasAnswered
+            if areWhole { try head.details?.readRest(from: &reader) }
             return head
         }
     }

@@ -38,13 +38,24 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (mentions, role, membersCount, others, pins) = try reader.readFields()
         news = try reader.readAddition()
-        settings = try reader.readOptional()
+        _settings = try OnHeap<GroupSettings>(from: &reader)
     }
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(mentions, role, membersCount, others, pins)
         writer.write(addition: news)
-        writer.write(optional: settings)
+        _settings.encode(into: &writer)
+    }
+
+    /// Reads the fields that only the answer `listIn` carries.
+    mutating func readRest(from reader: inout ByteReader) throws(DecodeFailure) {
+        _lastMessage = try OnHeap<ChatEntry>(from: &reader)
+        hasAnswered = try reader.readBool()
+    }
+
+    func encodeRest(into writer: inout ByteWriter) {
+        _lastMessage.encode(into: &writer)
+        writer.write(hasAnswered)
     }
 }
 
@@ -72,11 +83,13 @@ public struct RowNews: Hashable, Sendable, ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (active, recount, replies, repliesMentions, hasMore) = try reader.readFields()
-        (showsNewest, preview) = try reader.readFields()
+        showsNewest = try reader.readBool()
+        _preview = try OnHeap<ChatEntry>(from: &reader)
     }
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(active, recount, replies, repliesMentions, hasMore)
-        writer.write(showsNewest, preview)
+        writer.write(showsNewest)
+        _preview.encode(into: &writer)
     }
 }

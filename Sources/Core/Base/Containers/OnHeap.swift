@@ -17,3 +17,19 @@ public struct OnHeap<Value: Sendable>: Sendable {
 
 extension OnHeap: Equatable where Value: Equatable {}
 extension OnHeap: Hashable where Value: Hashable {}
+
+/// The same bytes as those of `Value?`. Even nil is as large as `Value`, and costly to pass around,
+/// so these functions never build the optional.
+extension OnHeap: ByteField where Value: ByteField {
+    @inlinable
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(!values.isEmpty)
+        for value in values { value.encode(into: &writer) }
+    }
+
+    @inlinable
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let isPresent: Bool = try reader.readBool()
+        values = isPresent ? [try Value(from: &reader)] : []
+    }
+}
