@@ -73,8 +73,11 @@ public struct ChatRequests: Sendable {
         /// Whether any message group has answered yet.
         var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
-        /// The rows of all answers so far.
-        var heads: [ChatHead] = []
+        /// The rows of each answer so far. Rows are costly to copy, so they stay here until the
+        /// page is chosen.
+        var answers: [[ChatHead]] = []
+        /// The place of each row, and where `answers` has the row.
+        var rows: [(place: ListPlace, answer: Int, index: Int)] = []
         /// For each group that has more rows: the place of its last row, and whether its answer was
         /// cut only by `share`, so that it may be asked for more.
         var ends: SortedMap<ReplicaGroupID, (place: ListPlace, isShare: Bool)> = SortedMap()
@@ -315,7 +318,7 @@ public struct ChatRequests: Sendable {
         guard let list = pending.removeValue(forKey: request) else { return }
         directives.append(.answer(request, .list(list.page())))
         deadlines.removeFirst(
-            deadlines.firstIndex { pending[$0.request] != nil } ?? deadlines.count)
+            deadlines.firstIndex { pending.contains($0.request) } ?? deadlines.count)
     }
 }
 
@@ -470,16 +473,20 @@ extension ChatRequests.PendingList {
     ) {
         let isFirst = positions[position.group] == nil
         if isFirst { totals = totals + counted }
+        let places: [ListPlace] = some.places
         ends[position.group] =
-            isDone ? nil : some.last.map { ($0.place, isFirst && some.count == share) }
+            isDone ? nil : places.last.map { ($0, isFirst && some.count == share) }
         // A group's answers may come from different log indexes. The cursor gets the lowest index,
         // which is safe for all of them, and the timeline of the first answer.
         let first = positions[position.group] ?? position
         positions[position.group] =
             first.timeline == position.timeline ? min(first, position) : first
         guard !some.isEmpty else { return }
-        heads.reserveCapacity(2 * wanted.limit)
-        heads += some
+        rows.reserveCapacity(2 * wanted.limit)
+        for index in places.indices {
+            rows.append((place: places[index], answer: answers.count, index: index))
+        }
+        answers.append(some)
     }
 
     /// Whether the client may have stored something that a group has lost.
@@ -511,7 +518,7 @@ extension ChatRequests.PendingList {
         guard failed.isEmpty, let end, let settings,
             let group = ends.first(where: { $0.value == (end, true) })?.key
         else { return nil }
-        let missing = wanted.limit - heads.indices.count { end <= heads[$0].place }
+        let missing = wanted.limit - rows.count { end <= $0.place }
         guard missing > 0 else { return nil }
         let shown: ShownChats = settings.shown(in: group)
         return (query(to: group, shown, before: end, limit: missing), group)
@@ -526,12 +533,11 @@ extension ChatRequests.PendingList {
         page.missing = unanswered.keys.map { HeadsPosition(group: $0, index: since($0)) }
         page.ended = endedGroups()
         let end = end
-        // Places are sorted, not rows, which are costly to move.
-        let rows = heads.indices.map { (place: heads[$0].place, index: $0) }.filter { place, _ in
+        let shown: [(place: ListPlace, answer: Int, index: Int)] = rows.filter { place, _, _ in
             (wanted.before.map { place < $0 } ?? true) && (end.map { $0 <= place } ?? true)
         }.sorted { $1.place < $0.place }
-        page.heads = rows.prefix(wanted.limit).map { heads[$0.index] }
-        page.isDone = end == nil && rows.count <= wanted.limit
+        page.heads = shown.prefix(wanted.limit).map { answers[$0.answer][$0.index] }
+        page.isDone = end == nil && shown.count <= wanted.limit
         if let account, let accountsGroup {
             page.positions.append(
                 HeadsPosition(
