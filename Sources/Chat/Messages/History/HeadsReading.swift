@@ -121,8 +121,13 @@ struct HeadsReading: EntryReading {
             if !sources.isEmpty, sources[sources.startIndex].history.chat == heads[row].chat {
                 try complete(&heads[row], from: sources.removeFirst(), load)
             }
-            if cutsTexts { heads[row].cutTexts() }
-            bytes += heads[row].bytesEstimate
+            var rowBytes: Int = heads[row].bytesEstimate
+            // The first change of a row copies all rows, and a small row has nothing to cut.
+            if cutsTexts, rowBytes > ChatHead.cutTextBytes {
+                heads[row].cutTexts()
+                rowBytes = heads[row].bytesEstimate
+            }
+            bytes += rowBytes
             if list != nil, bytes > Self.listBytesMaximum, row > 0 {
                 heads.removeSubrange(row...)
                 break
