@@ -15,13 +15,15 @@ extension ConversationHead {
             head: head.head, ord: head.ord, read: head.read)
         unread = head.unread
         membersVersion = head.membersVersion
-        self.last = last.map { EntryFrame($0, chat: head.chat) }
+        if let last { self.last = EntryFrame(last, chat: head.chat) }
         guard let details = head.details else { return }
         mentions = UInt64(details.mentions)
         users = details.others
         pins = details.pins
-        lastMessage = details.lastMessage.map { EntryFrame($0, chat: head.chat) }
-        groupSettings = details.settings
+        if let message: ChatEntry = details.lastMessage {
+            lastMessage = EntryFrame(message, chat: head.chat)
+        }
+        if let shared: GroupSettings = details.settings { groupSettings = shared }
         if let news = details.news { show(news) }
         guard head.kind == .group else { return }
         role = details.role
