@@ -24,8 +24,9 @@ struct SearchReading: EntryReading {
     /// The size of the unflushed entries in these chats.
     private(set) var openBytes = 0
     /// All chats as of the last flush. Its `held` tables are the recent flushes whose entries are
-    /// still in memory.
-    private let flushed: ChatTable
+    /// still in memory. It is boxed because a reading is copied on its way to the worker, and a
+    /// table has dozens of references.
+    private let flushed: Boxed<ChatTable>
     /// Whether the user is the bot of a server key, which need not be a member.
     private let isByKey: Bool
     /// The answer of the search indexes, which cover the entries up to this flush.
@@ -35,7 +36,7 @@ struct SearchReading: EntryReading {
 
     init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, isByKey: Bool) {
         (self.search, self.chats) = (search, chats)
-        (flushed, self.isByKey) = (table.flushedPart, isByKey)
+        (flushed, self.isByKey) = (Boxed(table.flushedPart), isByKey)
         for chat in chats where table.isOpen(chat) {
             let readable = table.readable(chat, by: search.user, isByKey: isByKey)
             openBytes += readable?.history.newest.bytesCount ?? 0
@@ -56,8 +57,9 @@ struct SearchReading: EntryReading {
         matcher = WordMatcher(search.words)
         guard let words = matcher?.keys else { return }
         // Flushed entries that have no index yet are scanned instead, if they are still in memory.
-        let last = flushed.lastFlush.number
-        let flush = max(min(lastIndexed, last), last - UInt64(flushed.held.count))
+        let last: UInt64 = flushed.read { $0.lastFlush.number }
+        let heldCount: Int = flushed.read { $0.held.count }
+        let flush = max(min(lastIndexed, last), last - UInt64(heldCount))
         indexed = (flush, ask(IndexQuestion(words: words, chats: chats, lastFlush: flush)))
     }
 
@@ -65,18 +67,23 @@ struct SearchReading: EntryReading {
     /// cheaply: the search indexes cover all their entries, and list none.
     private func placesWithCandidates() -> [Int] {
         guard let (flush, answer) = indexed else { return Array(chats.indices) }
-        let (opened, hasLaterFlushes) = (open.keys, flush < flushed.lastFlush.number)
+        let last: UInt64 = flushed.read { $0.lastFlush.number }
+        let (opened, hasLaterFlushes) = (open.keys, flush < last)
         var (places, nextOpen) = ([Int](), 0)
         for (place, chat) in chats.enumerated() {
             if nextOpen < opened.count, opened[nextOpen] == chat {
                 nextOpen += 1
             } else if answer[place].isEmpty {
-                guard hasLaterFlushes, flushed.heldHead(of: chat, in: (flush + 1)...(.max)) != nil
+                guard hasLaterFlushes, heldHead(of: chat, in: (flush + 1)...(.max)) != nil
                 else { continue }
             }
             places.append(place)
         }
         return places
+    }
+
+    private func heldHead(of chat: ChatID, in flushes: ClosedRange<UInt64>) -> SequenceNumber? {
+        flushed.read { $0.heldHead(of: chat, in: flushes) }
     }
 
     /// Nil if the chat at this index of `chats` has no candidates.
@@ -85,13 +92,15 @@ struct SearchReading: EntryReading {
     ) throws(FlushedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
         let (chat, flush, ranges) = (chats[place], indexed?.flush ?? 0, indexed?.answer[place])
         var readable = open[chat]
-        if readable == nil { readable = flushed.readable(chat, by: search.user, isByKey: isByKey) }
+        if readable == nil {
+            readable = flushed.read { $0.readable(chat, by: search.user, isByKey: isByKey) }
+        }
         let cleared = search.cleared.through(in: chat)
         guard let whole = readable, cleared < whole.history.head else { return nil }
         let source = ReadableChat(
             history: whole.history, first: max(whole.first, cleared.next), kind: whole.kind)
         // The last entry that the search indexes cover. All later ones are candidates.
-        let head = flushed.heldHead(of: chat, in: 0...flush) ?? source.history.flushedEnd.head
+        let head = heldHead(of: chat, in: 0...flush) ?? source.history.flushedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
         guard !candidates.isEmpty else { return nil }
         let last = EntryPlace(time: source.history.end.time, chat: chat, seq: source.history.head)
