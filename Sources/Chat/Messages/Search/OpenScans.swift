@@ -5,9 +5,9 @@
 /// much. So sends still pay nothing for search, and a group that gets few sends does not scan the
 /// same megabytes for ever.
 struct OpenScans: Sendable {
-    /// Smaller scans are not counted. They cost little more than consulting the index of one more
-    /// history file.
-    private static let countedBytesMinimum = 256 << 10
+    /// Smaller scans are not counted. They take about 4 µs at most, like consulting the index of
+    /// one more history file.
+    private static let countedBytesMinimum = 16 << 10
     /// Scanning this much takes about 30 ms, like a flush of a few MiB.
     private static let bytesMaximum = 128 << 20
 

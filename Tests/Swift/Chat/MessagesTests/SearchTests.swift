@@ -65,7 +65,7 @@ struct SearchTests {
         #expect(try pages(words, in: group).map(\.count) == [isFound ? 1 : 0])
     }
 
-    @Test(arguments: [(30, false), (80, true)])
+    @Test(arguments: [(3, false), (5, true)])
     func `wants a flush when it has often scanned many open entries`(
         count: Int, wantsFlush: Bool
     ) throws {
@@ -77,7 +77,7 @@ struct SearchTests {
             Search(user: UserID(1), words: "ferry", chat: nil, before: nil, limit: 30))
         for _ in 0..<100 { _ = group.machine.serve(search.encoded()) }
         #expect(!group.machine.wantsFlush)
-        for _ in 0..<1_200 { _ = group.machine.serve(search.encoded()) }
+        for _ in 0..<12_000 { _ = group.machine.serve(search.encoded()) }
         #expect(group.machine.wantsFlush == wantsFlush)
         group.flush()
         #expect(!group.machine.wantsFlush)
