@@ -39,6 +39,8 @@ struct EntryLog: Sendable {
     /// memory and large ones have few pieces.
     private static let pieceBytesMinimum = 2 << 10
     private static let pieceBytesMaximum = 64 << 10
+    /// About the size of a processor's first-level cache. More would evict what was just loaded.
+    private static let prefetchBytesMaximum: Int = 32 << 10
 
     private var pieces: [Piece] = []
     private(set) var count = 0
@@ -232,6 +234,22 @@ struct EntryLog: Sendable {
         return EncodedEntry(
             seq: seq, ord: base.ord + UInt64(place.messages), digest: place.digest,
             content: pieces[piece].content.written(start..<Int(place.end)))
+    }
+
+    /// Begins to load this log's entries in `range` into the processor's cache, the newest first.
+    /// A reader that goes backward would otherwise wait for memory at each entry.
+    func prefetch(_ range: Range<UInt64>) {
+        var rest: Range<UInt64> = range.clamped(to: base.head.rawValue + 1..<head.rawValue + 1)
+        var bytesLeft: Int = Self.prefetchBytesMaximum
+        while !rest.isEmpty, bytesLeft > 0 {
+            let (piece, offset) = find(SequenceNumber(rest.upperBound - 1))
+            let entriesCount: Int = min(offset + 1, rest.count)
+            let stop: Int = pieces[piece].range(of: offset).upperBound
+            let start: Int = pieces[piece].range(of: offset + 1 - entriesCount).lowerBound
+            pieces[piece].content.prefetch(max(start, stop - bytesLeft)..<stop)
+            bytesLeft -= stop - start
+            rest = rest.lowerBound..<(rest.upperBound - UInt64(entriesCount))
+        }
     }
 
     var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }

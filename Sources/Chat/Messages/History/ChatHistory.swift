@@ -23,6 +23,12 @@ struct ChatHistory: Sendable {
     /// The position up to which entries are only in history files.
     var flushedEnd: ChatPosition { older.last?.base ?? newest.base }
 
+    /// Begins to load the entries in `range` that are in memory into the processor's cache.
+    func prefetch(_ range: Range<UInt64>) {
+        newest.prefetch(range)
+        for log in older.indices { older[log].prefetch(range) }
+    }
+
     /// A loader that always fails. It serves for a first attempt on the node's main thread, which
     /// must not read files.
     static func loadNothing(_ place: FlushedPlace) throws(FlushedPlace) -> [EntryChunk] {

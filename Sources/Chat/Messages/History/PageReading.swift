@@ -64,6 +64,10 @@ struct PageReading: EntryReading {
             order.listed = near.map(\.seq.rawValue)
             // History files keep copies of a thread's replies side by side, which saves reads.
             cursor.copies = try present.amendments.copies(of: near, load)
+        } else {
+            // The processor's own prefetching follows only the side of a page that grows forward.
+            let earlierCount: UInt64 = min(UInt64(limit - 1), middle - range.lowerBound)
+            history.prefetch((middle - earlierCount)..<(middle + 1))
         }
         return try entries(around: middle, limit: limit, in: order, cursor, &present, load)
     }

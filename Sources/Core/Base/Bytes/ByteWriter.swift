@@ -146,9 +146,14 @@ public struct ByteWriter: Sendable {
     }
 
     /// Begins to load the written bytes into the processor's cache.
-    public func prefetch() {
+    public func prefetch() { prefetch(0..<length) }
+
+    /// Begins to load the written bytes at `range` into the processor's cache.
+    public func prefetch(_ range: Range<Int>) {
         #if os(Linux) && !PORTABLE
-            withUnsafeBytes { csystem_prefetch($0.baseAddress, $0.count) }
+            withUnsafeBytes {
+                csystem_prefetch($0.baseAddress?.advanced(by: range.lowerBound), range.count)
+            }
         #endif
     }
 
