@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// All chats of a message group. Most chats are idle, so only recently used ones are unpacked.
 ///
@@ -231,15 +232,19 @@ struct ChatTable: Sendable {
         guard !isBeingFreed(chat) else { return nil }
         let partition = Self.partition(of: chat)
         if let result = withUnpacked(chat, in: partition, body) { return result }
-        return packedPartitions[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }
+        return packedPartitions[partition].chat(chat).flatMap { [erased = erasures.users] in
+            Self.lend(flushed: $0, without: erased, to: body)
+        }
     }
 
     /// Calls `body` with a flushed chat, without the pins and mentions of erased users' messages.
-    private func lend<Result>(
-        flushed state: borrowing ChatState, to body: (borrowing ChatState, _ isOpen: Bool) -> Result
+    /// It is static because a closure that captures `self` retains every field of the table.
+    private static func lend<Result>(
+        flushed state: borrowing ChatState, without erased: SortedMap<UserID, UInt64>,
+        to body: (borrowing ChatState, _ isOpen: Bool) -> Result
     ) -> Result {
-        guard state.authors.hasMessages(of: erasures.users) else { return body(state, false) }
-        return body(state.withoutMessages(of: erasures.users), false)
+        guard state.authors.hasMessages(of: erased) else { return body(state, false) }
+        return body(state.withoutMessages(of: erased), false)
     }
 
     private func withUnpacked<Result>(
@@ -250,8 +255,9 @@ struct ChatTable: Sendable {
         }
         for table in held.indices.reversed() {
             guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
+            let erased: SortedMap<UserID, UInt64> = erasures.users
             return held[table].partitions[partition].chats.read(at: slot) {
-                lend(flushed: $0, to: body)
+                Self.lend(flushed: $0, without: erased, to: body)
             }
         }
         return nil
@@ -272,13 +278,20 @@ struct ChatTable: Sendable {
     /// `user` is not a member. It unpacks no row.
     func readable(_ chat: ChatID, by user: UserID) -> ReadableChat? {
         let partition = Self.partition(of: chat)
-        let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
+        // The history is made outside the closure, which would otherwise capture the whole table.
+        typealias Found = (
+            entries: EntryLog, isDeleted: Bool, first: SequenceNumber, kind: ChatKind
+        )
+        let unpacked: Found?? = withUnpacked(chat, in: partition) { state, _ -> Found? in
             guard let member = state.memberIndex(of: user) else { return nil }
-            return ReadableChat(
-                history: history(of: state), first: state.lowestReadable(by: member),
-                kind: state.kind)
+            return (state.entries, state.isDeleted, state.lowestReadable(by: member), state.kind)
         }
-        if let unpacked { return unpacked }
+        if let unpacked {
+            guard let found = unpacked else { return nil }
+            return ReadableChat(
+                history: history(of: chat, newest: found.entries, isDeleted: found.isDeleted),
+                first: found.first, kind: found.kind)
+        }
         guard let span = packedPartitions[partition].readableSpan(of: chat, for: user) else {
             return nil
         }
@@ -322,7 +335,11 @@ struct ChatTable: Sendable {
     ///
     /// - Parameter state: the chat as `withChat` passes it.
     func history(of state: borrowing ChatState) -> ChatHistory {
-        let (chat, start) = (state.chat, state.entries.base.head)
+        history(of: state.chat, newest: state.entries, isDeleted: state.isDeleted)
+    }
+
+    private func history(of chat: ChatID, newest: EntryLog, isDeleted: Bool) -> ChatHistory {
+        let start: SequenceNumber = newest.base.head
         let partition = Self.partition(of: chat)
         var older: [EntryLog] = []
         for table in held.indices.reversed() {
@@ -332,7 +349,7 @@ struct ChatTable: Sendable {
             }
         }
         return ChatHistory(
-            chat: state.chat, newest: state.entries, older: older, erased: erasures.users,
-            expiry: expiry, isDeleted: state.isDeleted)
+            chat: chat, newest: newest, older: older, erased: erasures.users, expiry: expiry,
+            isDeleted: isDeleted)
     }
 }
