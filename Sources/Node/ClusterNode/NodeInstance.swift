@@ -212,6 +212,9 @@ public struct NodeInstance: Sendable {
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)
+        // Marks that are due at once share the frames and the sync of this iteration. Their timer
+        // would fire only in the next one.
+        chatRequests.timeDidAdvance(to: moment.monotonic)
         if roster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
         dispatch(at: moment, into: &directives)
         (replicas.isAsked, replicas.isOverloaded) = (false, false)

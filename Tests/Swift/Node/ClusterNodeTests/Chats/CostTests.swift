@@ -63,6 +63,20 @@ struct CostTests {
         #expect(Double(counts.turns) / 300 <= 42, "\(counts)")
     }
 
+    @Test("a delivery mark leaves in the iteration that reads it, without the timers")
+    mutating func markLeavesAtOnce() throws {
+        phones[1].say(.mark(MarkFrame(chat: chats[0], delivered: SequenceNumber(3))), in: &cluster)
+        let moment = cluster.moment(1)
+        let events = cluster.nodes[1].inbox
+        try #require(!events.isEmpty)
+        var directives: [NodeDirective] = []
+        for event in events {
+            cluster.nodes[1].instance?.handle(event, at: moment, into: &directives)
+        }
+        cluster.nodes[1].instance?.endTurn(at: moment, into: &directives)
+        #expect(directives.contains { if case .sendToPeer = $0 { true } else { false } })
+    }
+
     private mutating func receiptsCount() throws -> Int {
         try phones[0].read(&cluster)
         return phones[0].frames.filter { if case .receipt = $0 { true } else { false } }.count
