@@ -233,6 +233,9 @@ public struct NodeInstance: Sendable {
         if hasEndedProposals || delivery.hasDirectives || revocations.hasDirectives {
             dispatch(at: moment, into: &directives)
         }
+        // The query for new receipts shares this iteration's frames with the streams.
+        gateway.call { $0.askForReceipts(at: moment, into: &$1) }
+        if gateway.hasDirectives { dispatch(at: moment, into: &directives) }
         while let piece = replicas.nextPiece(at: moment.monotonic) {
             drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
         }

@@ -32,6 +32,20 @@ extension GatewayInstance {
             case nil: break
             }
         }
+        beginReceiptBatch()
+    }
+
+    /// Asks who may get the receipts that are due. Call it in each iteration of the event loop,
+    /// after the deliveries. New receipts then need no further iteration for their timer.
+    public mutating func askForReceipts(at now: Moment, into directives: inout [GatewayDirective]) {
+        guard let due: Instant = receipts.nextDeadline, due <= now.monotonic else { return }
+        begin(at: now, &directives)
+        beginReceiptBatch()
+        end(&directives)
+    }
+
+    private mutating func beginReceiptBatch() {
+        let now: Instant = self.now.monotonic
         if let (batch, question) = receipts.beginBatch(for: sessions, in: format, at: now) {
             ask(.lookUp(question), .receipts(batch))
         }

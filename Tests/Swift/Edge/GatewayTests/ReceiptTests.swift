@@ -52,6 +52,19 @@ struct ReceiptTests {
         #expect(group.askedCount <= 8 * 1_000)
     }
 
+    @Test func `a new receipt is asked about once, and needs no timer`() throws {
+        var group = ReceiptRig()
+        group.create(chat, of: ReceiptRig.users(1...2))
+        let connection = try group.connect(author, .summary)
+        group.pass(milliseconds: 10)
+        group.mark(chat, by: [UserID(2)], delivered: 4)
+        for _ in 0..<2 { group.rig.act { $0.askForReceipts(at: $1, into: &$2) } }
+        #expect(group.rig.asked.count == 1)
+        group.answer()
+        let receipts = try group.receipts(on: connection)
+        #expect(receipts.count == 1 && receipts.first?.delivered == SequenceNumber(4))
+    }
+
     @Test func `a session that has missed a summary gets the position again`() throws {
         var group = ReceiptRig()
         group.create(chat, of: users)
