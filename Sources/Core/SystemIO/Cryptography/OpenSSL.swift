@@ -82,6 +82,7 @@ public struct OpenSSL: Sendable {
     let freeBuffer: @convention(c) (Object) -> Int32
     let readBuffer: @convention(c) (Object, UnsafeMutableRawPointer?, Int32) -> Int32
     let writeBuffer: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
+    let bufferedBytes: @convention(c) (Object) -> Int
     let clearErrors: @convention(c) () -> Void
     private let firstError: @convention(c) () -> UInt
     private let nextError: @convention(c) () -> UInt
@@ -150,6 +151,7 @@ public struct OpenSSL: Sendable {
         freeBuffer = try find("BIO_free")
         readBuffer = try find("BIO_read")
         writeBuffer = try find("BIO_write")
+        bufferedBytes = try find("BIO_ctrl_pending")
         clearErrors = try find("ERR_clear_error")
         firstError = try find("ERR_peek_error")
         nextError = try find("ERR_get_error")

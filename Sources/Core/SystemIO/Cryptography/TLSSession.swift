@@ -123,7 +123,7 @@ public final class TLSSession {
             library.writeBuffer(buffers.incoming, $0.baseAddress, Int32($0.count))
         }
         guard Int(taken) == bytes.count else { throw library.takeFailure() }
-        return try readPlainText(through: buffer.space)
+        return try readPlainText(from: buffers, through: buffer.space)
     }
 
     /// The same for the first `count` bytes of `buffer`, where a socket's read has put them.
@@ -135,7 +135,7 @@ public final class TLSSession {
         let space: UnsafeMutableRawBufferPointer = buffer.space
         let taken: Int32 = library.writeBuffer(buffers.incoming, space.baseAddress, Int32(count))
         guard Int(taken) == count else { throw library.takeFailure() }
-        return try readPlainText(through: space)
+        return try readPlainText(from: buffers, through: space)
     }
 
     /// The bytes for the socket.
@@ -172,9 +172,9 @@ public final class TLSSession {
 
     /// Decrypts all complete records. They are gathered in `space`, so that the result usually
     /// takes one allocation.
-    private func readPlainText(through space: UnsafeMutableRawBufferPointer) throws(TLSFailure)
-        -> Bytes
-    {
+    private func readPlainText(
+        from buffers: TLSBuffers.Pair, through space: UnsafeMutableRawBufferPointer
+    ) throws(TLSFailure) -> Bytes {
         var plain = ByteWriter()
         var filled: Int = 0
         while true {
@@ -185,6 +185,10 @@ public final class TLSSession {
             if filled == space.count {
                 plain.writeRaw(UnsafeRawBufferPointer(space))
                 filled = 0
+            } else if library.bufferedBytes(buffers.incoming) == 0 {
+                // OpenSSL does not read ahead, and the whole record has fitted. So it holds no more
+                // plain text, and a further read would only allocate a record buffer and fail.
+                break
             }
         }
         if filled > 0 { plain.writeRaw(UnsafeRawBufferPointer(rebasing: space[..<filled])) }
@@ -252,6 +256,7 @@ public final class TLSSession {
                 buffers.outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
             guard count > 0 else { return }
             encrypted.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
+            if Int(count) < buffer.space.count { return }
         }
     }
 

@@ -146,6 +146,16 @@ struct TLSSessionTests {
         #expect(!failed.server.takeAlert().isEmpty)
     }
 
+    @Test func `one call reads the last text and the end behind it`() throws {
+        let buffer = ReadBuffer()
+        let (client, server) = try connect()
+        client.send("bye")
+        client.end()
+        let encrypted = try client.takeOutgoing(using: buffer)
+        let received = try server.receive(encrypted, using: buffer)
+        #expect(received == "bye" && server.isEnded)
+    }
+
     @Test func `the end is sent once`() throws {
         let buffer = ReadBuffer()
         let server = try connect().server
