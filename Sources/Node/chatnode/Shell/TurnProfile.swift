@@ -5,8 +5,7 @@ public import Base
 ///
 /// An iteration is a series of steps, and each step lasts until the next one begins. The shell
 /// reads the monotonic clock before each event anyway, so a step costs only a few additions. The
-/// CPU clock needs a system call, so it is read at most once a millisecond, and after a long
-/// iteration.
+/// CPU clock needs a system call, so it is read at most once in 5 ms, and after a long iteration.
 public struct TurnProfile {
     public enum Activity: Int, CaseIterable, Sendable {
         case clients, zooKeeperClients, operators, connections, peers, disk, workers, timers
@@ -34,7 +33,7 @@ public struct TurnProfile {
     private static let slowTime: Duration = .milliseconds(50)
     /// How old the reading of the CPU clock may be when an iteration begins. The reported CPU time
     /// is too high by at most this.
-    private static let readingAgeMaximum: Duration = .milliseconds(1)
+    private static let readingAgeMaximum: Duration = .milliseconds(5)
     /// Shorter steps do not explain a slow iteration, so their calls are not looked up.
     private static let namedStepMinimum: Duration = .milliseconds(5)
 

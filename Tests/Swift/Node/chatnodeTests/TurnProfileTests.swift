@@ -40,7 +40,7 @@ struct TurnProfileTests {
         #expect(doing == nil)
     }
 
-    @Test func `ordinary iterations read the CPU clock at most once a millisecond`() {
+    @Test func `ordinary iterations read the CPU clock at most once in 5 ms`() {
         var profile = TurnProfile()
         var readingsCount = 0
         func processorTime() -> Duration {
@@ -53,6 +53,6 @@ struct TurnProfileTests {
             let line = profile.endTurn(at: start + .microseconds(9), processorTime: processorTime)
             if line != nil { Issue.record("iteration \(number) is reported") }
         }
-        #expect(readingsCount == 10)
+        #expect(readingsCount == 2)
     }
 }
