@@ -212,6 +212,9 @@ public struct NodeInstance: Sendable {
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)
+        // Marks that are due at once share the frames and the sync of this iteration. Their timer
+        // would fire only in the next one.
+        chatRequests.timeDidAdvance(to: moment.monotonic)
         if roster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
         dispatch(at: moment, into: &directives)
         (replicas.isAsked, replicas.isOverloaded) = (false, false)
@@ -230,6 +233,9 @@ public struct NodeInstance: Sendable {
         if hasEndedProposals || delivery.hasDirectives || revocations.hasDirectives {
             dispatch(at: moment, into: &directives)
         }
+        // The query for new receipts shares this iteration's frames with the streams.
+        gateway.call { $0.askForReceipts(at: moment, into: &$1) }
+        if gateway.hasDirectives { dispatch(at: moment, into: &directives) }
         while let piece = replicas.nextPiece(at: moment.monotonic) {
             drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
         }
