@@ -20,6 +20,9 @@ from history import (
 )
 
 IMPORTERS = 8
+# A group flushes when searches have scanned 128 MiB, in scans of at least 16 KiB (`OpenScans`).
+# So 8,192 searches by each reader cause every flush that searches can cause.
+SETTLING_SEARCHES_PER_READER = 10_000
 
 
 @dataclasses.dataclass
@@ -84,16 +87,17 @@ class Rookery:
         elif case == "search_rare":
             # The first search makes a node build its indexes.
             self.check_search()
-            self.await_files(are_indexed=True)
-            self.check_search()
         else:
             self.synchronize(reader)
-        self.await_files(are_indexed=False)
+        self.await_files(are_indexed=case == "search_rare")
         (self.state / "reads.lua").write_text(
             f'case, rare, newest = "{case}", {RARE_WORDS}, {CHAT_MESSAGES}\n'
             f"readers = {{{','.join(one.lua() for one in readers)}}}\n"
             + pathlib.Path(__file__).with_name("reads.lua").read_text()
         )
+        if case == "search_rare":
+            self.search_until_settled()
+            self.check_search()
         return True
 
     def synchronize(self, reader: Reader) -> None:
@@ -110,11 +114,26 @@ class Rookery:
             found, _ = all_pages(Client(port, self.readers[0].token), path, "entries")
             expect(len(found), endings.count(word), path)
 
+    def search_until_settled(self) -> None:
+        """Searches until that causes no more flushes, so that indexes are measured, not scans."""
+        before, searches, deadline = self.files(), 0.0, time.monotonic() + 600
+        while searches < SETTLING_SEARCHES_PER_READER * len(self.readers):
+            if time.monotonic() > deadline:
+                sys.exit("the nodes' files have not settled after ten minutes of searches")
+            searches += self.measure("search_rare", seconds=1)["ops_s"]
+            if (files := self.files()) != before:
+                before, searches = files, 0.0
+        self.await_files(are_indexed=True)
+
+    def files(self) -> set[pathlib.Path]:
+        """The history files and search indexes of all nodes."""
+        return {*self.state.rglob("history-*"), *self.state.rglob("search-*")}
+
     def await_files(self, are_indexed: bool) -> None:
         """Waits until no node has sealed, merged or indexed for a second."""
         before, changed = None, time.monotonic()
         while time.monotonic() < changed + 600:
-            files = {*self.state.rglob("history-*"), *self.state.rglob("search-*")}
+            files = self.files()
             if files != before:
                 before, changed = files, time.monotonic()
             elif not any(file.suffix == ".unfinished" for file in files):
