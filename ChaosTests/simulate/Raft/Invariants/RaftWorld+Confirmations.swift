@@ -17,6 +17,18 @@ extension RaftWorld {
         }
     }
 
+    /// A wiped node seldom follows a leader that still counts its former voter. So the leader on
+    /// `host` also gets `confirmation` as if from a new replica on that node, and must reject it.
+    mutating func checkWipedCopy(of confirmation: LeaderConfirmation, at host: Int) {
+        let wiped: RaftMember = RaftMember(
+            node: confirmation.follower.node, replica: ReplicaID(rawValue: UInt64.max))
+        let copied: LeaderConfirmation = LeaderConfirmation(
+            follower: wiped, leader: confirmation.leader, term: confirmation.term)
+        guard hosts[host].raft.readIndex(confirmedBy: copied) != nil else { return }
+        violations.append(
+            Violation("ConfirmationsAreValid", "n\(host + 1) counts a wiped \(wiped.node)"))
+    }
+
     /// These runs have no recovery. So a copy of the replica is told of one, and must then no
     /// longer confirm the leader on `node`.
     mutating func checkSupersededCopy(of host: Int, confirming node: NodeID) {

@@ -130,6 +130,7 @@ extension RaftWorld {
                 let index = hosts[host].raft.readIndex(confirmedBy: confirmation)
             {
                 checkQuorum(of: confirmation, at: host)
+                checkWipedCopy(of: confirmation, at: host)
                 directives.append(.readReady([id], at: index))
             } else {
                 hosts[host].raft.requestRead(id, at: moment, into: &directives)
