@@ -127,7 +127,7 @@ struct RunReportTests {
         let report = Self.report(Self.record(faultsCount: 1))
         #expect(report.text.contains("\nlongest pause: ") && report.text.contains(" unknown: "))
         #expect(report.text.contains("  no message is stored twice  "))
-        #expect(report.text.contains("  names are unique  "))
+        #expect(report.text.contains("  a name belongs to one account  "))
     }
 
     @Test("A run that never began has a report")
