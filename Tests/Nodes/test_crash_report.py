@@ -16,4 +16,6 @@ class CrashReport(unittest.TestCase):
             cluster.running[0].send_signal(signal.SIGABRT)
             # The report's last line. Its writer would hang if the node were killed earlier.
             cluster.await_line("Backtrace took")
-            self.assertIn("NodeShell.run()", cluster.log())
+            # The signal can meet the event loop in a function of libc that hides its callers, such
+            # as `send`. An idle worker is always in the same place.
+            self.assertIn("ComputeWorker.run()", cluster.log())
