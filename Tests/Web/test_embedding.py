@@ -114,7 +114,7 @@ class Embedding(ElementCheck):
             self.assertEqual(self.unread(), 31)
             lay_out("")
             expect(tab.messages.first).to_be_in_viewport()
-            self.assertIn(self.unread(), range(15, 31))
+            wait_for(lambda: self.unread() in range(15, 31))
         tab.write("Seen")
         tab.expect_all_sent()
         wait_for(self.unread, 0)
