@@ -33,6 +33,10 @@ PROCESSORS_COUNT = len(os.sched_getaffinity(0))
 GATE = ["format", "manual", "nodes", "seeds/first", "seeds/further"]
 # These would let a unit test other programs, or do less work, than its result says.
 IGNORED_VARIABLES = "PROGRAMS MODULE TESTS PREVIOUS_DIR RELEASE LAST_RELEASE".split()
+USAGE = """\
+usage: main.py gate [MODULE] | ci | long [ARGUMENT...]
+
+scripts/test calls this program to run the checks. See scripts/test --help."""
 LONG_HELP = f"""\
 Runs each unit that has not passed on this commit: first those that failed, then
 those that never ran or were skipped, then those that passed longest ago. All
@@ -246,7 +250,13 @@ def describe(last: Result | None) -> str:
     return f"{last.outcome:9}{commit[:8] + plus:11}{last.ended_at[:10]}  {times}{skips}"
 
 
-def main(mode: str, *arguments: str) -> int:
+def main(mode: str = "", *arguments: str) -> int:
+    if mode in ("-h", "--help"):
+        print(USAGE)
+        return 0
+    if mode not in ("gate", "ci", "long"):
+        print(USAGE, file=sys.stderr)
+        return 2
     # An exception lets the runner stop its units.
     for number in [signal.SIGINT, signal.SIGTERM, signal.SIGHUP]:
         signal.signal(number, lambda received, _: sys.exit(128 + received))

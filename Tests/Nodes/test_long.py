@@ -156,6 +156,15 @@ class Outcomes(Checkout):
             self.assertEqual((result.returncode, result.stdout), (2, ""))
             self.assertRegex(result.stderr, words)
 
+    def test_the_runner_prints_its_usage_unless_it_gets_a_mode(self):
+        for arguments, status in [(["--help"], 0), (["-h"], 0), (["gaet"], 2), ([], 2)]:
+            command = ["python3", "-B", "Tests/Checks/main.py", *arguments]
+            result = subprocess.run(
+                command, cwd=self.root, capture_output=True, text=True, timeout=120, check=False
+            )
+            self.assertEqual(result.returncode, status)
+            self.assertRegex(result.stderr if status else result.stdout, r"^usage: main\.py ")
+
 
 class Resuming(Checkout):
     def test_a_second_run_has_the_failed_units_and_then_the_skipped_ones(self):
