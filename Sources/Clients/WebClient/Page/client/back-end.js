@@ -142,10 +142,11 @@ export class BackEnd {
     if (mayChooseID) body = { ...body, client_id: streamID ?? createClientID(this.#client.time) };
     const isDeletion = method === "DELETE" && /^\/v1\/chats\/[^/]+$/.test(path);
     let mayHaveRun = false;
-    const onFailure = () => (mayHaveRun = true);
+    const onUnknownOutcome = () => (mayHaveRun = true);
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const answer = await endpoints.fetch(method, path, { body, token, headers, onFailure });
+        const options = { body, token, headers, onUnknownOutcome };
+        const answer = await endpoints.fetch(method, path, options);
         if (answer.ignored) this.#events.emit("ignored", { method, path, fields: answer.ignored });
         return answer;
       } catch (/** @type {any} */ error) {

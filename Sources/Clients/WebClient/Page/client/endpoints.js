@@ -39,8 +39,7 @@ export class Endpoints {
   }
 
   /**
-   * Like `fetchJSON`, at the first node that can answer. It calls `options.onFailure` for each
-   * request that has failed in such a way that it may have taken effect.
+   * Like `fetchJSON`, at the first node that can answer.
    *
    * @type {(method: string, path: string, options: Record<string, any>) => Promise<any>}
    */
@@ -52,7 +51,6 @@ export class Endpoints {
       } catch (/** @type {any} */ error) {
         if (!error.isTemporary || error.code === "rate_limited") throw error;
         this.avoid(url);
-        options?.onFailure?.();
         if (url !== urls.at(-1)) continue;
         if (error.code !== "offline" || !(await refusesOrigin(url))) throw error;
         const advice = `add ${location.origin} to the cluster's setting gateway.originsAllowed`;

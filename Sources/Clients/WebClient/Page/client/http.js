@@ -4,6 +4,10 @@ import { pause } from "./timing.js";
 /** The delay after wrong passwords begins at a second, and the user should learn of that one. */
 const BRIEF_REFUSAL_MILLISECONDS_MAXIMUM = 250;
 const REFUSALS_MILLISECONDS_MAXIMUM = 8000;
+/** With these causes, Node.js says that no connection was made. Browsers name no cause. */
+const UNCONNECTED_CODES = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
+/** Any other error of a node says that the request had no effect. */
+const UNKNOWN_OUTCOME_CODES = ["timeout", "internal"];
 
 /** @type {Set<string>} The nodes on other machines that have taken plain text from this one. */
 const trustingNodes = new Set();
@@ -30,7 +34,10 @@ export function encodeJSON(value) {
   );
 }
 
-/** Makes one HTTP request. Resolves to the body of the answer, or throws a `RookeryError`. */
+/**
+ * Makes one HTTP request. Resolves to the body of the answer, or throws a `RookeryError`. It calls
+ * `options.onUnknownOutcome` if the request has failed, but may have taken effect.
+ */
 export async function fetchJSON(method, url, options = {}) {
   const { body, token, timeout = 15_000, request = new AbortController() } = options;
   if ((body || token) && isExposed(url)) await checkPlainText(url.replace(/\/v1\/.*/, ""), options);
@@ -44,6 +51,7 @@ export async function fetchJSON(method, url, options = {}) {
     response = await fetch(url, { method, headers, body: encodeJSON(body), signal });
     answer = JSON.parse((await response.text()) || "{}");
   } catch (error) {
+    if (!UNCONNECTED_CODES.includes(error.cause?.code)) options.onUnknownOutcome?.();
     // This includes the error pages of proxies, which are not JSON. Node.js names a wrong
     // certificate only in the cause.
     throw RookeryError.offline(error.cause?.message || error.message);
@@ -54,6 +62,7 @@ export async function fetchJSON(method, url, options = {}) {
   const ignored = response.status === 204 && response.headers.get("Rookery-Ignored");
   if (ignored) return { ignored: ignored.split(", ") };
   if (response.ok) return answer;
+  if (!answer?.code || UNKNOWN_OUTCOME_CODES.includes(answer.code)) options.onUnknownOutcome?.();
   throw answer?.code ? new RookeryError(answer) : RookeryError.offline(`HTTP ${response.status}`);
 }
 
