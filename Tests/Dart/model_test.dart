@@ -543,6 +543,13 @@ Future<void> main() => runTests({
         await s.restart();
         expect([await codeOf(closed.logOut(locally: true)), s.login != null], ['closed', true]);
       }),
+      'a log-out fails if the client closes before it has erased': scene((s) async {
+        s.model.cut();
+        await pass(0.02);
+        final code = codeOf(s.client.logOut());
+        await s.client.close();
+        expect([await code, s.model.requests.last], ['closed', '/v1/sessions/current']);
+      }),
       'a download ends behind a proxy that ignores ranges': scene((s) async {
         for (final size in [1, 262143, 262144, 262145]) {
           s.model.file = Uint8List(size);

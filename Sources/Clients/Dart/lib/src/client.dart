@@ -206,6 +206,8 @@ final class Rookery {
       if (error.code != 'logged_out' && error.code != 'unauthenticated') rethrow;
     }
     await _end(Phase.loggedOut);
+    // After `close`, another client may use the store, so this one cannot erase it.
+    if (status.value.phase == Phase.closed) throw RookeryException('closed', 'nothing was erased');
     if (await _describeStore() == _storeAtEnd) await _erase((key) => true);
   }
 
