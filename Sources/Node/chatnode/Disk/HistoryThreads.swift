@@ -13,7 +13,7 @@ struct HistoryThreads {
     /// Waking a reader thread costs as much as reading a page of a chat. So up to this many reads
     /// share one thread, if they begin within `sharingTime`.
     private static let sharersMaximum = 8
-    private static let sharingTime: Duration = .microseconds(300)
+    fileprivate static let sharingTime: Duration = .microseconds(300)
 
     private let readers: [HistoryThread]
     private let flushing: HistoryThread
@@ -21,6 +21,8 @@ struct HistoryThreads {
     /// The reader of each unfinished read. `loads` counts these reads for each reader.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
+    /// For each reader, the reads that `postReads` has yet to give it.
+    private var unposted: [[(WorkID, HistoryWork)]] = Array(repeating: [], count: readersCount)
     /// The reader that was woken last, and until when further reads go to it.
     private var woken: (reader: Int, until: Instant)?
 
@@ -50,7 +52,15 @@ struct HistoryThreads {
             let reader = nextReader(at: SystemClock.instant())
             assigned[work] = reader
             loads[reader] += 1
-            readers[reader].tasks.post((work, step))
+            unposted[reader].append((work, step))
+        }
+    }
+
+    /// Gives each reader its new reads together. If the first one woke the reader, that thread
+    /// could take this one's processor, finish the read, and have to be woken again for the next.
+    mutating func postReads() {
+        for reader in unposted.indices where !unposted[reader].isEmpty {
+            readers[reader].tasks.post(taking: &unposted[reader])
         }
     }
 
@@ -88,14 +98,22 @@ private final class HistoryThread: ThreadBody {
         var worker = firstWorker
         let files = FolderFiles(folder: folder, results: results)
         var batch = ContiguousArray<(WorkID, HistoryWork)>()
+        var finished: [ShellMessage] = []
         while true {
             tasks.receive(into: &batch)
+            // Quick reads are reported together, so that their answers share an iteration of the
+            // event loop, and a frame to each peer.
+            let sharingEnd: Instant = SystemClock.instant() + HistoryThreads.sharingTime
             for (work, step) in batch {
                 files.work = work
                 files.timesReads = step.urgency == .reading
-                results.post(.workCompleted(work, .history(worker.run(step, on: files))))
+                finished.append(.workCompleted(work, .history(worker.run(step, on: files))))
                 files.close()
+                if step.urgency != .reading || sharingEnd <= SystemClock.instant() {
+                    results.post(taking: &finished)
+                }
             }
+            if !finished.isEmpty { results.post(taking: &finished) }
             batch.removeAll(keepingCapacity: true)
         }
     }

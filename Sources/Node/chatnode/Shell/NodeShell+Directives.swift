@@ -17,7 +17,7 @@ extension NodeShell {
             directiveBuffers.giveBack(batch)
             flushDirty()
         }
-        workers.postReleases()
+        workers.postCollected()
         disk.writeLog()
     }
 

@@ -135,9 +135,11 @@ struct Workers {
         history.finished(work)
     }
 
-    /// Lets a worker free the `releases`. Call it when no directive refers to them any more.
-    /// Otherwise a quick worker would leave the last reference, and so the work, to this thread.
-    mutating func postReleases() {
+    /// Starts the reads of history files that `begin` has collected, and lets a worker free the
+    /// `releases`. Call it when no directive refers to them any more. Otherwise a quick worker
+    /// would leave the last reference, and so the work, to this thread.
+    mutating func postCollected() {
+        history.postReads()
         if !releases.isEmpty { encoding.tasks.post(taking: &releases) }
     }
 }
