@@ -64,6 +64,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     indirect case ownAccount(Account, PrivacyChoices)
     /// Answers `awaitRevocations` with the log index of the group's last revocation, or 0.
     case revokedAt(LogIndex)
+    /// Answers `PrivacyQuery.hitContext`. Both lists are ascending.
+    case hitContext(senders: [Profile], cleared: [ClearedChat])
 }
 
 /// What the membership group knows of a user's chat list.
@@ -228,6 +230,7 @@ extension MembershipAnswer: ByteCodable {
         case .logIns(let logIns): writer.write(tag: 121, logIns)
         case .ownAccount(let account, let choices): writer.write(tag: 122, account, choices)
         case .revokedAt(let index): writer.write(tag: Self.revokedAtTag, index)
+        case .hitContext(let senders, let cleared): writer.write(tag: 253, senders, cleared)
         }
     }
 
@@ -292,6 +295,7 @@ extension MembershipAnswer: ByteCodable {
         case 121: self = .logIns(try reader.readList())
         case 122: self = try reader.readCase(Self.ownAccount)
         case Self.revokedAtTag: self = .revokedAt(try reader.read())
+        case 253: self = try reader.readCase(Self.hitContext)
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
     }

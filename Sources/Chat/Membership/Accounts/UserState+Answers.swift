@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
 // How the answers to queries show one account. `apps` has the fields that are stored outside of
@@ -95,5 +96,11 @@ extension UserState {
         list.keyPackages = self.keyPackages?.counts(at: now) ?? []
         list.accountVersion = access?.version ?? 0
         return list
+    }
+
+    /// The chats whose history the user has cleared, which hides it from this user only; ascending.
+    var clearedChats: [ClearedChat] {
+        let cleared = self.settings.filter { $0.value.hiddenThrough > .zero }
+        return cleared.map { ClearedChat(chat: $0.key, through: $0.value.hiddenThrough) }
     }
 }

@@ -27,11 +27,7 @@ extension PushRecipient {
 
 extension FilteringRecipient {
     init(_ recipient: PushRecipient, _ state: UserState) {
-        // The chats whose history the user has cleared, which hides it from this user only.
-        let cleared = state.settings.filter { $0.value.hiddenThrough > .zero }
-        self.init(
-            recipient, blocked: state.friends.blocked,
-            cleared: cleared.map { ClearedChat(chat: $0.key, through: $0.value.hiddenThrough) })
+        self.init(recipient, blocked: state.friends.blocked, cleared: state.clearedChats)
     }
 }
 

@@ -37,6 +37,8 @@ extension MembershipQuery {
         case .app(.externalIDs(let users, let chats)):
             .partitions(users.map(PartitionID.inAccounts) + chats.map(PartitionID.inAccounts))
         case .partition(.openChats(let chats, _)): .partitions(chats.map(PartitionID.inAccounts))
+        case .privacy(.hitContext(let senders, let user)):
+            .partitions((senders + [user]).map { PartitionID.inAccounts($0) })
         case .app(.keys), .app(.accounts), .app(.matchingAccounts): .all
         case .awaitRevocations(.partition(let partition)): .one(partition)
         case .awaitRevocations(.allPartitions): .all
@@ -232,6 +234,10 @@ extension MembershipAnswer {
         case .partition(.openChats(let chats, let admins)):
             guard case .partition(.openChats(let more, let others)) = other else { return nil }
             return .partition(.openChats(chats + more, admins: admins + others))
+        case .hitContext(let one, let cleared):
+            guard case .hitContext(let two, let more) = other else { return nil }
+            let senders: [Profile] = (one + two).sorted { $0.user < $1.user }
+            return .hitContext(senders: senders, cleared: cleared + more)
         // Only one group gives these answers, or the first group's is enough.
         case .app(.key), .app(.reports), .app(.audit), .account, .chats, .chat, .image, .invites,
             .preview, .outbox, .counts, .refused, .chatList, .revocations, .lastRevocations,

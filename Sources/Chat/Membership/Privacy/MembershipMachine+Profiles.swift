@@ -64,6 +64,18 @@ extension MembershipMachine {
         return found
     }
 
+    /// Leaves out the senders of other groups. Only the user's own group knows what is cleared.
+    func hitContext(of senders: [UserID], for user: UserID) -> MembershipAnswer {
+        var cleared: [ClearedChat] = []
+        if holds(user) {
+            guard let index: Int = index(of: user) else { return .refused(.notFound) }
+            cleared = users[index].clearedChats
+        }
+        let found: MembershipAnswer = people(senders, heldFor: user)
+        guard case .profiles(let profiles) = found else { return found }
+        return .hitContext(senders: profiles, cleared: cleared)
+    }
+
     /// Leaves out the users of other groups.
     private func people(_ wanted: [UserID], heldFor viewer: UserID) -> MembershipAnswer {
         shown(answer(MembershipQuery.people(wanted)), to: Viewer(viewer))

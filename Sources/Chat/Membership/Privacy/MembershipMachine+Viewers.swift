@@ -45,6 +45,7 @@ extension MembershipMachine {
             return refusal.map { .refused($0) } ?? .bans(chats[index].extras.bans)
         case .bansForKey(let chat):
             return living(chat).map { .bans(chats[$0].extras.bans) } ?? .refused(.notFound)
+        case .hitContext(let senders, let user): return hitContext(of: senders, for: user)
         }
     }
 

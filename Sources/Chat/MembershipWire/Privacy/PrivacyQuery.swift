@@ -29,6 +29,10 @@ public enum PrivacyQuery: Hashable, Sendable {
     case friendRequest(from: UserID, to: UserID)
     /// Like `bans`, for a server key that manages all chats.
     case bansForKey(of: ChatID)
+    /// Asks for all that a search needs to show its hits to a user: the short profiles of their
+    /// senders, who are ascending, and what the user has cleared. It needs
+    /// `Feature.clearedInSearch`.
+    case hitContext(senders: [UserID], for: UserID)
 }
 
 /// Something that tells other members of a chat whether a user is active, so privacy settings and
@@ -80,6 +84,7 @@ extension PrivacyQuery: ByteCodable {
             writer.write(tag: 9, text, position, viewer)
         case .friendRequest(let sender, let user): writer.write(tag: 10, sender, user)
         case .bansForKey(let chat): writer.write(tag: 160, chat)
+        case .hitContext(let senders, let user): writer.write(tag: 253, senders, user)
         }
     }
 
@@ -97,6 +102,7 @@ extension PrivacyQuery: ByteCodable {
         case 9: self = try reader.readCase(Self.directoryByWords)
         case 10: self = try reader.readCase(Self.friendRequest)
         case 160: self = .bansForKey(of: try reader.read())
+        case 253: self = try reader.readCase(Self.hitContext)
         case let tag: throw reader.unknown("privacy query", tag: tag)
         }
     }

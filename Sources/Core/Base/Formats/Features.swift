@@ -181,7 +181,8 @@ extension Feature {
     // MARK: Format 8
 
     /// A search can name what its user has cleared, and then skips it. Before, it returned empty
-    /// pages until it had passed those hits.
+    /// pages until it had passed those hits. Also, one look-up gives it the cleared positions and
+    /// the profiles of the senders.
     @inlinable public static var clearedInSearch: Self { Self(since: .eighth) }
     /// A membership group records a cross-partition command as applied only after it has run.
     /// Before, a forwarded creation of a direct chat could take its own command for a new block.

@@ -28,14 +28,15 @@ struct SearchMessages: Operation {
     /// The most hits in a page, so that their previews always fit into it.
     private static let hitsMaximum = 30
     /// With at most this many message groups, most users have chats in all of them. A search then
-    /// asks all groups, and looks up the user's chat list only if there are hits.
+    /// asks all groups, and asks about the user's account only if there are hits.
     private static let fewGroupsMaximum = 8
     private static let invalidWords = ErrorReport.invalidField(
         "q", "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most")
 
     private var search: Search
     private let reader: ChatReader
-    private let hasFewGroups: Bool
+    /// Whether the search begins with the user's chat list, for its partitions and cleared chats.
+    private let needsChatList: Bool
     private let canSkipCleared: Bool
     private var partitions = PartitionID.everyPartition
     /// The user's cleared chats, once they have been looked up.
@@ -51,8 +52,8 @@ struct SearchMessages: Operation {
             throw Self.invalidWords
         }
         reader = request.chatReader
-        hasFewGroups = request.messageGroupsCount <= Self.fewGroupsMaximum
         canSkipCleared = request.format.has(.clearedInSearch)
+        needsChatList = request.messageGroupsCount > Self.fewGroupsMaximum || !canSkipCleared
         search = Search(
             user: request.user, words: words,
             chat: try query.number("chat").map(ChatID.init(rawValue:)),
@@ -61,7 +62,8 @@ struct SearchMessages: Operation {
     }
 
     func start() -> Step {
-        search.chat != nil || hasFewGroups ? askGroups() : .ask(.lookUp(.chatList(of: search.user)))
+        search.chat == nil && needsChatList
+            ? .ask(.lookUp(.chatList(of: search.user))) : askGroups()
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -72,21 +74,24 @@ struct SearchMessages: Operation {
         switch answer {
         case .page(.refused(.invalidField)): return .end(.refused(Self.invalidWords))
         case .page(.found(let found)):
-            guard !found.hits.isEmpty else { return show(found) }
+            guard !found.hits.isEmpty else { return show(found, from: []) }
             self.found = found
             if let cleared { return showHits(without: cleared) }
-            let all = MembershipQuery.chatList(of: search.user)
-            return .ask(.lookUp(search.chat.map { .settings(of: search.user, $0) } ?? all))
+            if let chat = search.chat { return .ask(.lookUp(.settings(of: search.user, chat))) }
+            let senders: [UserID] = Set(found.hits.map(\.entry.from)).sorted()
+            return .ask(.lookUp(.privacy(.hitContext(senders: senders, for: search.user))))
+        case .found(.hitContext(let senders, let cleared)):
+            self.cleared = cleared
+            return showHits(without: cleared, from: senders)
         case .found(.settings(let settings)):
             guard let chat = search.chat else { return nil }
             let cleared = [ClearedChat(chat: chat, through: settings.hiddenThrough)]
             self.cleared = cleared
             return showHits(without: cleared)
         case .found(.chatList(let list)):
-            let cleared = list.cleared
-            self.cleared = cleared
+            cleared = list.cleared
             partitions = list.partitions
-            return found == nil ? askGroups() : showHits(without: cleared)
+            return askGroups()
         default: return nil
         }
     }
@@ -98,7 +103,9 @@ struct SearchMessages: Operation {
 
     /// Leaves out the hits that the user has cleared. Thousands of them may follow, so the search
     /// is then repeated with the cleared positions. Most searches meet none, and omit them.
-    private mutating func showHits(without cleared: [ClearedChat]) -> Step? {
+    private mutating func showHits(without cleared: [ClearedChat], from senders: [Profile]? = nil)
+        -> Step?
+    {
         guard var found = found.take() else { return nil }
         let count = found.hits.count
         found.hits.removeAll { $0.entry.seq <= cleared.through(in: $0.chat) }
@@ -106,18 +113,23 @@ struct SearchMessages: Operation {
             search.cleared = cleared
             return askGroups()
         }
-        return show(found)
+        return show(found, from: senders)
     }
 
-    private mutating func show(_ found: SearchPage) -> Step {
+    /// - Parameter senders: the profiles for at least these hits; nil if they must be looked up.
+    private mutating func show(_ found: SearchPage, from senders: [Profile]?) -> Step {
         let hits = found.hits.prefix(Int(search.limit))
         let reached = hits.count < found.hits.count ? hits.last?.place : found.reached
-        let page = SearchAnswer(
+        var page = SearchAnswer(
             entries: hits.map { EntryFrame($0.entry, chat: $0.chat) },
             cursor: reached?.cursor)
-        guard !hits.isEmpty else { return .end(.body(status: 200, page.encoded())) }
-        self.page = page
-        return .ask(.lookUp(.people(Set(hits.map(\.entry.from)).sorted(), for: search.user)))
+        let named: Set<UserID> = Set(hits.map(\.entry.from))
+        if senders == nil, !named.isEmpty {
+            self.page = page
+            return .ask(.lookUp(.people(named.sorted(), for: search.user)))
+        }
+        page.people = (senders ?? []).filter { named.contains($0.user) }.map(UserProfile.init)
+        return .end(.body(status: 200, page.encoded()))
     }
 }
 

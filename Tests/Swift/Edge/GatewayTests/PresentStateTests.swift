@@ -183,11 +183,27 @@ struct PresentStateTests {
         #expect(page.entries.map(\.seq.rawValue) == [3] && page.cursor == nil)
     }
 
-    @Test(arguments: [4, 256])
-    mutating func `a search looks up the chat list once, and first if there are many groups`(
-        groupsCount: Int
-    ) throws {
-        let groups = (100..<100 + groupsCount).map { ReplicaGroupID(numericCast($0)) }
+    @Test mutating func `a search among few groups needs one look-up, after its hits`() throws {
+        let groups = (100..<104).map { ReplicaGroupID(numericCast($0)) }
+        rig.act { $0.streamingGroupsChanged(to: groups, at: $1, into: &$2) }
+        let bob = Rig.user(1)
+        let client = try call("/v1/search?q=hi&limit=5")
+        let hits = [entry(3, from: ada, "hi"), entry(2, from: bob, "hi")].map {
+            FoundEntry(chat: chat, entry: $0)
+        }
+        rig.answer(.page(.found(SearchPage(hits: hits, reached: nil))))
+        let query = PrivacyQuery.hitContext(senders: [ada, bob].sorted(), for: ada)
+        #expect(rig.asked.map(\.question) == [.lookUp(.privacy(query))])
+        let profiles = [Profile(user: ada, name: "ada"), Profile(user: bob, name: "bob")]
+        let cleared = [ClearedChat(chat: chat, through: SequenceNumber(2))]
+        rig.answer(.found(.hitContext(senders: profiles, cleared: cleared)))
+        let page = try SearchAnswer(decoding: try body(on: client))
+        #expect(page.entries.map(\.seq.rawValue) == [3])
+        #expect(page.people.map(\.name) == ["ada"])
+    }
+
+    @Test mutating func `a search among many groups looks up the chat list first`() throws {
+        let groups = (100..<356).map { ReplicaGroupID(numericCast($0)) }
         rig.act { $0.streamingGroupsChanged(to: groups, at: $1, into: &$2) }
         var settings = ChatSettings()
         settings.hiddenThrough = SequenceNumber(2)
@@ -197,17 +213,16 @@ struct PresentStateTests {
         let search = Search(user: ada, words: "hi", chat: nil, before: nil, limit: 5)
         let hits = [3, 2].map { FoundEntry(chat: chat, entry: entry($0, from: ada, "hi")) }
         let found = SearchPage(hits: hits, reached: nil)
-        let partitions = groupsCount == 4 ? PartitionID.everyPartition : list.partitions
         let steps: [(ClusterRequest, ClusterResponse)] = [
-            (.merged(.search(search), partitions: [partitions]), .page(.found(found))),
             (.lookUp(.chatList(of: ada)), .found(.chatList(list))),
+            (.merged(.search(search), partitions: [list.partitions]), .page(.found(found))),
+            (.lookUp(.people([ada], for: ada)), .found(.profiles([]))),
         ]
         let client = try call("/v1/search?q=hi&limit=5")
-        for (question, answer) in groupsCount == 4 ? steps : steps.reversed() {
+        for (question, answer) in steps {
             #expect(rig.asked.map(\.question) == [question])
             rig.answer(answer)
         }
-        rig.answer(.found(.profiles([])))
         #expect(try SearchAnswer(decoding: try body(on: client)).entries.map(\.seq.rawValue) == [3])
     }
 

@@ -110,7 +110,7 @@ struct FormatAccessTests {
             .chatList(list), .logIns([row]), .account(account),
             .ownAccount(account, FormatValues.with(PrivacyChoices()) { $0.isInDirectory = false }),
         ]
-        try recording.add(cases: "answer", except: [120, 140, 235, 242, 250], answers)
+        try recording.add(cases: "answer", except: [120, 140, 235, 242, 250, 253], answers)
         try recording.compare(with: "access-answers.txt", of: .fourth)
     }
 

@@ -198,6 +198,7 @@ enum LargestSamples {
         .pushRecipients(among: recipients, at: entry.time),
         .filteringRecipients(among: recipients, at: entry.time),
         .privacy(.absencesHidden(among: blocks)),
+        .privacy(.hitContext(senders: recipients, for: user)),
         .privacy(.directoryMatches(title, among: recipients, for: Viewer(user))),
         .privacy(
             .withheld(blocks.map { SignOfLife(.absence, of: $0.by, in: chat, to: [user]) })),
@@ -286,6 +287,7 @@ enum LargestSamples {
             [Profile](repeating: profile, count: 1_000)),
         .blocked([UserID](repeating: user, count: 1_000)),
         .profiles([Profile](repeating: profile, count: 1_000)),
+        .hitContext(senders: [Profile](repeating: profile, count: 1_000), cleared: cleared),
         .data([OwnValue(key: text(64), version: .max, value: bytes(16 << 10))]),
         .updates(updates), .settings(ChatSettings()), .visible(seen),
         .privateReaders(members.map(\.user)), .blocks(blocks),

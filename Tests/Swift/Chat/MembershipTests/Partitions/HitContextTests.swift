@@ -1,0 +1,36 @@
+import Base
+import ChatTypes
+import MembershipWire
+import Testing
+
+@Suite("The look-up for the hits of a search")
+struct HitContextTests {
+    @Test(
+        "gives the senders and only the user's own cleared chats, in any number of groups",
+        arguments: [0, 1, 3])
+    func context(splitsCount: Int) throws {
+        var cluster = SplitRegistry()
+        for place in 0..<splitsCount { try cluster.split(place) }
+        let users = try cluster.register(0..<9).sorted()
+        let (user, senders) = (users[0], Array(users[1...]))
+        try cluster.decide(.createDirect(actor: user, other: senders[0]))
+        try cluster.settle()
+        let listed = try cluster.lookUp(.partition(.chats(of: user)))
+        guard case .partition(.chats(let chats)) = listed, let chat = chats.first,
+            case .profiles(let profiles) = try cluster.lookUp(.people(senders, for: user))
+        else {
+            Issue.record("the chat or the profiles are missing")
+            return
+        }
+        var change = ChatSettingsChange()
+        change.hiddenThrough = SequenceNumber(2)
+        try cluster.decide(.account(AccountCommand(user, .setChat(chat, change))))
+
+        let cleared = [ClearedChat(chat: chat, through: SequenceNumber(2))]
+        let own = try cluster.lookUp(.privacy(.hitContext(senders: senders, for: user)))
+        #expect(profiles.map(\.user) == senders)
+        #expect(own == .hitContext(senders: profiles, cleared: cleared))
+        let other = try cluster.lookUp(.privacy(.hitContext(senders: [], for: senders[0])))
+        #expect(other == .hitContext(senders: [], cleared: []))
+    }
+}
