@@ -71,7 +71,9 @@ public struct ListedChats: Hashable, Sendable {
     /// The position of each group that was asked.
     public var positions: [HeadsPosition]
     /// The rows of the list, the newest chat first, and at most as many as requested.
-    public var heads: [ChatHead]
+    public var heads: [EncodedRow]
+    /// `heads` as a client gets them. The gateway adds this before an operation gets the answer.
+    public var written: WrittenRows = WrittenRows()
     /// Whether this is the last page.
     public var isDone: Bool
     /// Groups that did not answer in time, each with the log index after which its changes are
@@ -96,7 +98,7 @@ public struct ListedChats: Hashable, Sendable {
     public var accountVersion: UInt64 = 0
 
     public init(
-        user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [ChatHead], isDone: Bool
+        user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [EncodedRow], isDone: Bool
     ) {
         self.user = user
         self.stream = stream

@@ -46,6 +46,9 @@ public enum MessageAnswer: Hashable, Sendable {
     /// Like `list`, with the timeline to which `index` belongs. It is used if the query asks for
     /// rows with all their `RowDetails`, or if clients' cursors must name the timeline.
     case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
+    /// Takes the place of `listIn` as the answer to `shownList` and `keptList`. Needs
+    /// `Feature.encodedRows`.
+    case rows(TimelineID, index: LogIndex, [EncodedRow], isDone: Bool, totals: UnreadTotals)
     /// The message that each notification shows, in the order of the query, with nil where no
     /// notification is due. The answer may stop before the end of the query.
     case notices([NoticeMessage?])
@@ -81,7 +84,7 @@ public struct ChatHead: Hashable, Sendable {
     public var encodedLast: EncodedEntry?
     /// The number of changes of the chat's members and settings.
     public var membersVersion: UInt64
-    /// Only the answers `list` and `listIn` have the details.
+    /// The answer `heads` has no details.
     public var details: RowDetails?
 
     public var last: ChatEntry? {
@@ -156,6 +159,10 @@ extension MessageAnswer: ByteCodable {
             writer.write(tag: 97, timeline, index)
             writer.writeRows(heads, areWhole: true)
             writer.write(isDone, totals)
+        case .rows(let timeline, let index, let rows, let isDone, let totals):
+            writer.expect(rows.count * 384)
+            writer.write(tag: 236, timeline, index, rows)
+            writer.write(isDone, totals)
         case .notices(let messages) where messages.contains { $0?.hasFlags == true }:
             writer.write(tag: 141)
             writer.writeList(messages) { writer, message in
@@ -204,6 +211,11 @@ extension MessageAnswer: ByteCodable {
             self = .listIn(
                 try reader.read(), index: try reader.read(), try reader.readRows(areWhole: true),
                 isDone: try reader.readBool(), totals: try reader.read())
+        case 236:
+            self = .rows(
+                try reader.read(), index: try reader.read(),
+                try reader.readList(of: EncodedRow.self), isDone: try reader.readBool(),
+                totals: try reader.read())
         case 98:
             self = .notices(
                 try reader.readList { (reader) throws(DecodeFailure) in
@@ -246,26 +258,30 @@ extension MessageAnswer: ByteCodable {
 }
 
 extension ByteWriter {
-    /// Writes the rows of a chat list.
-    ///
-    /// - Parameter areWhole: whether to include the two details that nodes of format 2 cannot read.
     fileprivate mutating func writeRows(_ heads: [ChatHead], areWhole: Bool = false) {
         expect(heads.count * 384)
-        writeList(heads) { writer, head in
-            writer.write(head, head.details)
-            if areWhole { head.details?.encodeRest(into: &writer) }
-        }
+        writeList(heads) { writer, head in writer.writeRow(head, isWhole: areWhole) }
+    }
+
+    /// Writes a row of a chat list.
+    ///
+    /// - Parameter isWhole: whether to include the two details that nodes of format 2 cannot read.
+    mutating func writeRow(_ head: ChatHead, isWhole: Bool) {
+        write(head, head.details)
+        if isWhole { head.details?.encodeRest(into: &self) }
     }
 }
 
 extension ByteReader {
     fileprivate mutating func readRows(areWhole: Bool = false) throws(DecodeFailure) -> [ChatHead] {
-        try readList { (reader) throws(DecodeFailure) in
-            var head: ChatHead = try reader.read()
-            head.details = try reader.readOptional()
-            if areWhole { try head.details?.readRest(from: &reader) }
-            return head
-        }
+        try readList { (reader) throws(DecodeFailure) in try reader.readRow(isWhole: areWhole) }
+    }
+
+    mutating func readRow(isWhole: Bool) throws(DecodeFailure) -> ChatHead {
+        var head: ChatHead = try read()
+        head.details = try readOptional()
+        if isWhole { try head.details?.readRest(from: &self) }
+        return head
     }
 }
 

@@ -32,8 +32,3 @@ extension ChatHead {
             chat: chat)
     }
 }
-
-extension [ChatHead] {
-    /// The place of each row. A loop in another module would copy each row to get it.
-    public var places: [ListPlace] { indices.map { self[$0].place } }
-}

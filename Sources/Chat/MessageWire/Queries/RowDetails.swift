@@ -18,8 +18,7 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     /// The row's place in the list, its preview, and further unread counts.
     public var news: RowNews?
 
-    // Only the answer `listIn` carries the following fields, since nodes of format 2 cannot read
-    // them.
+    // The answer `list` lacks the following fields, since nodes of format 2 cannot read them.
 
     /// The newest message, if it is not the last entry and the user may read it. It has no
     /// reactions.
@@ -47,7 +46,7 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
         _settings.encode(into: &writer)
     }
 
-    /// Reads the fields that only the answer `listIn` carries.
+    /// Reads the fields that the answer `list` lacks.
     mutating func readRest(from reader: inout ByteReader) throws(DecodeFailure) {
         _lastMessage = try OnHeap<ChatEntry>(from: &reader)
         hasAnswered = try reader.readBool()

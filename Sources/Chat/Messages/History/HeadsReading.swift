@@ -41,6 +41,13 @@ struct HeadsReading: EntryReading {
     private(set) var hasWholeRows = false
     /// Whether the answer has only the beginning of long texts.
     var cutsTexts = false
+    /// Whether whole rows are answered with `rows`, and not with `listIn`.
+    var encodesRows: Bool = false
+    /// All rows in their order: a row from `KeptLists`, or nil for the next one of `heads`.
+    private var order: [EncodedRow?] = []
+    /// The size of the rows from `KeptLists`.
+    private var keptBytes: Int = 0
+    /// The rows of the `fresh` chats.
     private var heads: [ChatHead] = []
     /// One source for each row of `heads` that is not complete yet, in the same order.
     private var sources: [Source] = []
@@ -48,15 +55,15 @@ struct HeadsReading: EntryReading {
     init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: PendingTotals)?) {
         index = machine.applied.index
         self.list = list
-        heads.reserveCapacity(list?.chatsCount ?? 0)
+        order.reserveCapacity(list?.chatsCount ?? 0)
     }
 
     /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
     /// worker thread does.
     var isQuick: Bool { true }
 
-    /// A copy with `hasWholeRows`. It answers with `listIn`, the form of a list whose rows have all
-    /// their details.
+    /// A copy with `hasWholeRows`. It answers with `rows` or `listIn`, the forms of a list whose
+    /// rows have all their details.
     var withWholeRows: HeadsReading {
         var reading = self
         reading.hasWholeRows = true
@@ -64,7 +71,10 @@ struct HeadsReading: EntryReading {
     }
 
     /// Adds a complete row from the cache `KeptLists`.
-    mutating func add(kept head: ChatHead) { heads.append(head) }
+    mutating func add(kept row: EncodedRow) {
+        keptBytes += row.bytes.count
+        order.append(row)
+    }
 
     func isFresh(_ chat: ChatID) -> Bool { fresh.contains(chat) }
 
@@ -77,6 +87,7 @@ struct HeadsReading: EntryReading {
         var head = row
         head.details?.news = RowNews(active: concerns.active)
         head.show(concerns.unread)
+        order.append(nil)
         heads.append(head)
         fresh.append(head.chat)
         // Whether the chat has messages (`ord` counts them), but ends with another kind of entry.
@@ -115,8 +126,41 @@ struct HeadsReading: EntryReading {
     }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
+        let completed: [ChatHead] = try completedHeads(load)
+        guard let list else { return .heads(index: index, completed) }
+        let totals: UnreadTotals = try list.totals.sum(load)
+        if hasWholeRows, encodesRows {
+            let rows: [EncodedRow] = merged(completed.map { EncodedRow($0) }, kept: { $0 })
+            let isDone: Bool = rows.count == list.chatsCount
+            return .rows(timeline, index: index, rows, isDone: isDone, totals: totals)
+        }
+        let rows: [ChatHead] = merged(completed, kept: { $0.ownHead })
+        let isDone: Bool = rows.count == list.chatsCount
+        return timeline == .unnamed && !hasWholeRows
+            ? .list(index: index, rows, isDone: isDone, totals: totals)
+            : .listIn(timeline, index: index, rows, isDone: isDone, totals: totals)
+    }
+
+    /// The new rows and the cached ones in their order, up to the first new row that did not fit.
+    private func merged<Row>(_ new: [Row], kept convert: (EncodedRow) -> Row) -> [Row] {
+        var rest: ArraySlice<Row> = new[...]
+        var rows: [Row] = []
+        rows.reserveCapacity(order.count)
+        for kept in order {
+            if let kept {
+                rows.append(convert(kept))
+            } else {
+                guard let row: Row = rest.popFirst() else { break }
+                rows.append(row)
+            }
+        }
+        return rows
+    }
+
+    /// As many of `heads` as fit the answer, with what they lacked from the chats' entries.
+    private func completedHeads(_ load: ChunkLoader) throws(FlushedPlace) -> [ChatHead] {
         var (heads, sources) = (heads, sources[...])
-        var bytes = 0
+        var bytes: Int = keptBytes
         for row in heads.indices {
             if !sources.isEmpty, sources[sources.startIndex].history.chat == heads[row].chat {
                 try complete(&heads[row], from: sources.removeFirst(), load)
@@ -133,11 +177,7 @@ struct HeadsReading: EntryReading {
                 break
             }
         }
-        guard let list else { return .heads(index: index, heads) }
-        let (isDone, totals) = (heads.count == list.chatsCount, try list.totals.sum(load))
-        return timeline == .unnamed && !hasWholeRows
-            ? .list(index: index, heads, isDone: isDone, totals: totals)
-            : .listIn(timeline, index: index, heads, isDone: isDone, totals: totals)
+        return heads
     }
 
     private func complete(
@@ -208,6 +248,17 @@ struct HeadsReading: EntryReading {
             end = SequenceNumber(seq.rawValue - 1)
         }
         return nil
+    }
+}
+
+extension EncodedRow {
+    /// - Precondition: this replica has encoded the row.
+    var ownHead: ChatHead {
+        do throws(DecodeFailure) {
+            return try decoded()
+        } catch {
+            unreachable("the row of \(chat) does not decode: \(error)")
+        }
     }
 }
 

@@ -33,7 +33,7 @@ struct KeptLists: Sendable {
 
     /// A complete row of the list.
     struct Row: Sendable {
-        let head: ChatHead
+        var encoded: EncodedRow
         /// Up to which entry the user had cleared the chat, hiding its messages from their own
         /// view.
         let cleared: SequenceNumber
@@ -188,12 +188,16 @@ struct KeptLists: Sendable {
             if kept.rows.count > 2 * Self.rowsMaximum {
                 (kept.rows, kept.rowBytes) = (HashTable(), 0)
             }
-            for row in rows
-            where row.head.place >= lowest && row.head.bytesEstimate <= Self.rowBytesMaximum {
-                let copy = Row(head: row.head.detached(), cleared: row.cleared, end: row.end)
-                kept.rowBytes +=
-                    Self.bytes(of: copy) - (kept.rows[row.head.chat].map(Self.bytes) ?? 0)
-                kept.rows[row.head.chat] = copy
+            for var row in rows {
+                let place: ListPlace = row.encoded.place
+                guard place >= lowest, row.encoded.bytes.count <= Self.rowBytesMaximum else {
+                    continue
+                }
+                // The cache must not keep a whole answer in memory.
+                row.encoded.detach()
+                let replaced: Int = kept.rows[place.chat].map(Self.bytes) ?? 0
+                kept.rowBytes += Self.bytes(of: row) - replaced
+                kept.rows[place.chat] = row
             }
         }
         evict(sparing: user)
@@ -217,7 +221,7 @@ struct KeptLists: Sendable {
     // MARK: Memory
 
     private static func bytes(of row: Row) -> Int {
-        row.head.bytesEstimate + 2 * MemoryLayout<Row>.stride
+        64 + row.encoded.bytes.count + 2 * MemoryLayout<Row>.stride
     }
 
     private mutating func update(_ user: UserID, _ body: (inout Kept) -> Void) {
@@ -253,17 +257,5 @@ struct KeptLists: Sendable {
             return users.isEmpty
         }
         if isLast == true { watchers[chat] = nil }
-    }
-}
-
-extension ChatHead {
-    /// A copy that shares no buffer, so that the cache does not keep a whole block or answer in
-    /// memory.
-    fileprivate func detached() -> ChatHead {
-        var row = self
-        row.encodedLast?.detach()
-        row.details?.lastMessage = details?.lastMessage.map { EncodedEntry($0).decoded }
-        row.details?.news?.preview = details?.news?.preview.map { EncodedEntry($0).decoded }
-        return row
     }
 }

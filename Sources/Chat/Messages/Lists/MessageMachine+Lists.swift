@@ -31,6 +31,7 @@ extension MessageMachine {
         var reading = HeadsReading(of: self, list: (found.count, totals(of: list, as: chats)))
         reading.timeline = timelines.cursorID(after: seen, at: applied.index)
         reading.cutsTexts = rules.has(.cutRowTexts)
+        reading.encodesRows = rules.has(.encodedRows)
         let rows = kept?.rows ?? HashTable()
         for chat in found.prefix(limit) {
             // A cached row is valid until the user clears more of the chat, or one of its messages
@@ -38,7 +39,7 @@ extension MessageMachine {
             if let row = rows[chat], row.cleared == chats.cleared.through(in: chat),
                 row.end.map({ basis.time < $0 }) ?? true
             {
-                reading.add(kept: row.head)
+                reading.add(kept: row.encoded)
                 continue
             }
             // Lets `keepRows` add the new row to the user's cached list.
@@ -95,12 +96,13 @@ extension MessageMachine {
 
     mutating func keepRows(in answer: MessageAnswer, of reading: HeadsReading) {
         guard let (shown, expiry) = reading.keeper, reading.hasWholeRows,
-            case .listIn(timelines.cursorID, let index, let rows, _, _) = answer,
+            case .rows(timelines.cursorID, let index, let rows, _, _) = answer.withEncodedRows,
             index <= applied.index
         else { return }
         let fresh = rows.filter { reading.isFresh($0.chat) }.map {
             KeptLists.Row(
-                head: $0, cleared: shown.cleared.through(in: $0.chat), end: expiry.end(of: $0))
+                encoded: $0, cleared: shown.cleared.through(in: $0.chat),
+                end: expiry.isUsed ? expiry.end(of: $0.ownHead) : nil)
         }
         let basis = KeptLists.Basis(blocked: shown.blocked, expiry)
         chats.lists.keep(fresh, of: shown.counted.user, readAt: index, on: basis)

@@ -214,6 +214,9 @@ extension Feature {
     /// The rows of a chat list have only the beginning of a long text. Before, they had all of it,
     /// because the gateway showed its hash.
     @inlinable public static var cutRowTexts: Self { Self(since: .eighth) }
+    /// The rows of a chat list have their places and lengths in front. Before, the asking node had
+    /// to decode them all.
+    @inlinable public static var encodedRows: Self { Self(since: .eighth) }
     /// The queries for a chat list only name a user's unchanged settings. Before, each had all.
     @inlinable public static var knownSettings: Self { Self(since: .eighth) }
     /// A large chat records that its list of former members is complete. Before, an export read the

@@ -27,10 +27,6 @@ struct ChatList: Sendable {
     let cursor: SyncCursor
     let limit: Int
 
-    private static let pageBytesMaximum = 512 << 10
-    /// An estimate of the largest size of one profile in `people`.
-    private static let profileBytes = 700
-
     /// - Parameter text: the client's cursor. A cursor that does not decode leads to a full sync.
     init(cursor text: Bytes?, limit: Int) {
         self.init(cursor: text.flatMap(SyncCursor.init(decoding:)) ?? SyncCursor(), limit: limit)
@@ -52,36 +48,9 @@ struct ChatList: Sendable {
             before: cursor.unfinished.map { ListPlace(time: $0.time, chat: $0.chat) }, limit: limit)
     }
 
-    /// Builds the page, with a row for each chat of `found.heads` that fits. Also returns the users
-    /// whose profiles the caller must add to it, as `ProfileQuery.named` takes them.
-    func page(of found: ListedChats) -> (page: Page, actors: [UserID], others: [UserID]) {
-        // The value says whether the user has written a message or sent a chat request.
-        var people = HashTable<UserID, Bool>()
-        var rows = JSONWriter(reserving: 512 * found.heads.count)
-        var (count, bytes) = (0, 0)
-        for row in found.heads {
-            // The fixed fields of a row, or of an entry, are estimated at 256 bytes.
-            bytes += 256 + row.title.utf8.count
-            // A last entry with only a short text is written straight from its stored bytes.
-            var plain = row.encodedLast?.plain(in: row.chat)
-            if plain?.text.count ?? 0 >= EntryFrame.previewScalarsCount { plain = nil }
-            let last = plain == nil ? row.last : nil
-            bytes += plain?.text.count ?? last.map(Self.textBytes) ?? 0
-            bytes += Self.weight(of: row.details?.settings)
-            let message = row.details?.lastMessage
-            if let message { bytes += 256 + Self.textBytes(of: message) }
-            if let preview = row.details?.news?.preview {
-                bytes += 256 + Self.textBytes(of: preview)
-            }
-            if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, count > 0 { break }
-            var head = ConversationHead(row, last: last)
-            if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
-            if let sender = plain?.from { people[sender] = true }
-            Self.recordPeople(in: head, &people)
-            head.write(into: &rows, plainLast: plain)
-            count += 1
-        }
-        let next = cursor(after: count, of: found)
+    /// Builds the page, with the rows of `found.written`.
+    func page(of found: ListedChats) -> Page {
+        let next = cursor(after: found.written.count, of: found)
         var page = ConversationPage(
             chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
         // Only the first page has the user's other changes, such as new friends, since the whole
@@ -89,37 +58,7 @@ struct ChatList: Sendable {
         if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
         if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
-        var (actors, others): ([UserID], [UserID]) = ([], [])
-        for user in people.sortedKeys() {
-            if people[user] == true { actors.append(user) } else { others.append(user) }
-        }
-        return (Page(rows: rows.take(), rest: page), actors, others)
-    }
-
-    private static func recordPeople(
-        in row: ConversationHead, _ people: inout HashTable<UserID, Bool>
-    ) {
-        if let sender = row.settings.requestedBy { people[sender] = true }
-        if let sender = row.lastMessage?.from { people[sender] = true }
-        if case .message(let preview) = row.preview { people[preview.from] = true }
-        for user in row.users where people[user] == nil { people[user] = false }
-        guard let last = row.last else { return }
-        people[last.from] = last.kind == .message || people[last.from] == true
-        // An entry can name many users. Only the first few get a profile, to limit the page's size.
-        for user in last.users.prefix(4) where people[user] == nil { people[user] = false }
-    }
-
-    /// About what an entry's text adds to a row.
-    private static func textBytes(of entry: ChatEntry) -> Int {
-        for case .settings(let settings) in entry.details { return weight(of: settings) }
-        return min(entry.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
-    }
-
-    /// The bytes that a chat's `data`, a JSON object from the app's server, counts for: four times
-    /// its size. The object can have a JSON value in every two bytes, and the Swift library parses
-    /// only `JSONValue.valuesMaximum` values in a page.
-    private static func weight(of settings: GroupSettings?) -> Int {
-        4 * (settings?.data?.json.count ?? 0)
+        return Page(rows: found.written.json, rest: page)
     }
 
     /// The cursor for the next page, or for the next `sync` if there is none.

@@ -75,13 +75,15 @@ struct ShowChat: Operation {
         // If a new message has brought the chat back from the archive, store that in the account.
         let returned = settings.recordReturn(in: row, of: user, at: time)
         head.apply(settings, to: row)
-        let accepted = row.hasLostAcceptance(settings) ? [row] : []
+        let answered: AnsweredChat = AnsweredChat(
+            chat: row.chat, user: user, membersVersion: row.membersVersion)
+        let accepted: [AnsweredChat] = row.hasLostAcceptance(settings) ? [answered] : []
         // An owner's answer also says whether the group chat can be deleted, in a further step.
         let step: Step =
             row.details?.role == .owner
             ? .continueWith(ShowOwnGroup(head: head, showsExternal: showsExternal))
             : .show(head, withExternalIDs: showsExternal)
-        return (returned.map { .tell($0, then: step) } ?? step).accepting(accepted, for: user)
+        return (returned.map { .tell($0, then: step) } ?? step).accepting(accepted)
     }
 }
 
@@ -122,20 +124,17 @@ struct ListChats: Operation {
             isReset = true
             return start()
         }
-        let (built, actors, others) = list.page(of: found)
-        var page: ChatList.Page = built
+        var page: ChatList.Page = list.page(of: found)
         page.rest.isReset = isReset
-        let accepted = found.heads.indices.filter { row in
-            guard let settings = found.settings[found.heads[row].chat] else { return false }
-            return found.heads[row].hasLostAcceptance(settings)
-        }.map { found.heads[$0] }
+        let (actors, others): ([UserID], [UserID]) = (found.written.actors, found.written.others)
+        let accepted: [AnsweredChat] = found.written.accepted
         guard !actors.isEmpty || !others.isEmpty else {
-            return Step.end(.page(page.encoded(people: []))).accepting(accepted, for: user)
+            return Step.end(.page(page.encoded(people: []))).accepting(accepted)
         }
         self.page = page
         let query: MembershipQuery = .people(
             actors: actors, others: others, in: found.heads.map(\.chat), for: viewer)
-        return Step.ask(.lookUp(query)).accepting(accepted, for: user)
+        return Step.ask(.lookUp(query)).accepting(accepted)
     }
 }
 
@@ -319,11 +318,8 @@ extension Step {
     /// This step, preceded by a command that records that the user has accepted these chat
     /// requests. A user accepts a request by acting in its chat, but a leader's crash can keep the
     /// membership group from learning of that. `hasLostAcceptance` finds such chats.
-    fileprivate func accepting(_ rows: [ChatHead], for user: UserID) -> Step {
-        guard !rows.isEmpty else { return self }
-        let chats = rows.map {
-            AnsweredChat(chat: $0.chat, user: user, membersVersion: $0.membersVersion)
-        }
+    fileprivate func accepting(_ chats: [AnsweredChat]) -> Step {
+        guard !chats.isEmpty else { return self }
         return .tell(.record(.answered(chats)), then: self)
     }
 }

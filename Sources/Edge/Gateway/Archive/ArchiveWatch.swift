@@ -71,7 +71,9 @@ struct ArchiveWatch: Sendable {
 
     /// Finds the chats of a chat list that new activity has brought back from the archive, and
     /// unarchives them in the list. Returns the commands that store this in the user's account.
-    mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
+    mutating func recordReturns(
+        in list: inout ListedChats, at now: Moment
+    ) throws(DecodeFailure) -> [ClusterRequest] {
         // Do not take the archived chats from this list while a review runs. The list may have been
         // read before the archiving that caused the review.
         if lacksSettings(of: list.user), running[list.user] == nil {
@@ -80,9 +82,13 @@ struct ArchiveWatch: Sendable {
         guard !list.settings.isEmpty else { return [] }
         var commands: [ClusterRequest] = []
         for row in list.heads {
-            guard var own = list.settings[row.chat],
-                let command = own.recordReturn(in: row, of: list.user, at: now.wall)
-            else { continue }
+            guard var own = list.settings[row.chat], own.returnsAfter(at: now.wall) != nil else {
+                continue
+            }
+            let head: ChatHead = try row.decoded()
+            guard let command = own.recordReturn(in: head, of: list.user, at: now.wall) else {
+                continue
+            }
             commands.append(command)
             list.settings[row.chat] = own
             list.updates = list.updates.map {

@@ -47,6 +47,7 @@ public struct GatewayInstance: Sendable {
     var operations: OperationFactory
     var pending = PendingRequests()
     var responses = HTTPResponses()
+    var rowWriter: RowWriter = RowWriter()
     /// The files that the client port serves: the web client and the manual.
     var pages = StaticPages()
     /// The messages that wait for the app's check, which accepts, changes or refuses them.
@@ -216,15 +217,9 @@ public struct GatewayInstance: Sendable {
     ) {
         begin(at: now, &directives)
         if let operation = pending.take(request) {
-            if case .list(var found) = answer {
-                if gaps.recordMissing(in: found, for: sessions) { askForMissed() }
-                // The list may show that new messages have brought chats back from the user's
-                // archive. Correct the list, and store that in the account. The client's answer
-                // does not wait for these commands, and their results are ignored.
-                for command in archives.recordReturns(in: &found, at: self.now) {
-                    ask(command, .unanswered)
-                }
-                resume(operation, with: .list(found))
+            if case .list(let found) = answer {
+                let completed: ClusterResponse = completeList(found, for: operation)
+                resume(operation, with: completed)
             } else {
                 resume(operation, with: answer)
             }

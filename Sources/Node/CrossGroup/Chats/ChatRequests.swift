@@ -73,9 +73,8 @@ public struct ChatRequests: Sendable {
         /// Whether any message group has answered yet.
         var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
-        /// The rows of each answer so far. Rows are costly to copy, so they stay here until the
-        /// page is chosen.
-        var answers: [[ChatHead]] = []
+        /// The rows of each answer so far.
+        var answers: [[EncodedRow]] = []
         /// The place of each row, and where `answers` has the row.
         var rows: [(place: ListPlace, answer: Int, index: Int)] = []
         /// For each group that has more rows: the place of its last row, and whether its answer was
@@ -288,8 +287,9 @@ public struct ChatRequests: Sendable {
         }
         pending.update(request) { list in
             guard
-                case .page(.listIn(let timeline, let index, let heads, let isDone, let totals)) =
-                    answer
+                case .page(let page) = answer,
+                case .rows(let timeline, let index, let heads, let isDone, let totals) =
+                    page.withEncodedRows
             else {
                 // The group remains unanswered.
                 list.failed.insert(group)
@@ -469,11 +469,11 @@ extension ChatRequests.PendingList {
     }
 
     fileprivate mutating func add(
-        _ some: [ChatHead], _ isDone: Bool, _ counted: UnreadTotals, at position: HeadsPosition
+        _ some: [EncodedRow], _ isDone: Bool, _ counted: UnreadTotals, at position: HeadsPosition
     ) {
         let isFirst = positions[position.group] == nil
         if isFirst { totals = totals + counted }
-        let places: [ListPlace] = some.places
+        let places: [ListPlace] = some.map { $0.place }
         ends[position.group] =
             isDone ? nil : places.last.map { ($0, isFirst && some.count == share) }
         // A group's answers may come from different log indexes. The cursor gets the lowest index,

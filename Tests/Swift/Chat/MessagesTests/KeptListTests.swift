@@ -131,6 +131,10 @@ struct KeptListTests {
     @Test(.needsOptimizer, arguments: 1...4 as ClosedRange<UInt64>)
     func `give the answers of a replica that keeps nothing`(seed: UInt64) throws {
         var story = Story(random: SeededRandom(seed: seed))
+        if seed > 2 {
+            story.group.rules.version = MachineRules.newestVersion(in: .eighth)
+            story.group.machine.follow(story.group.rules)
+        }
         var plain = story
         var (loads, plainLoads) = (0, 0)
         for step in 0..<1_500 {
@@ -175,6 +179,22 @@ struct KeptListTests {
         #expect(byDigest == byWhole)
         _ = try answer(firstPage(of: 1))
         #expect(try answer(kept) == .refused(.notFound))
+    }
+
+    @Test func `answer with the same rows in format 8, but encoded`() throws {
+        var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1])
+        let query = firstPage(of: 1)
+        _ = group.machine.serve(query.encoded())
+        try group.write(by: 2)
+        // The answers have one new row among cached ones.
+        _ = group.machine.serve(MessageQuery.shownTotals([TestGroup.shown(to: 1)]).encoded())
+        let old: MessageAnswer = try group.ask(query)
+        group.rules.version = MachineRules.newestVersion(in: .eighth)
+        group.machine.follow(group.rules)
+        let new: MessageAnswer = try group.ask(query)
+        #expect(new != old && new == old.withEncodedRows)
+        #expect(new.listedRows == old.listedRows && new.listedRows.count == 4)
     }
 
     @Test func `begin with a user's fourth chat in the group`() throws {

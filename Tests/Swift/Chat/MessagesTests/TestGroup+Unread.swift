@@ -149,7 +149,14 @@ extension TestGroup {
 
 extension MessageAnswer {
     var listedRows: [ChatHead] {
-        if case .listIn(_, _, let rows, _, _) = self { rows } else { [] }
+        if case .listIn(_, _, let rows, _, _) = self { return rows }
+        guard case .rows(_, _, let rows, _, _) = self else { return [] }
+        do {
+            return try rows.map { row in try row.decoded() }
+        } catch {
+            Issue.record("\(error)")
+            return []
+        }
     }
 }
 

@@ -206,7 +206,8 @@ struct Rig {
             .sorted { $1.place < $0.place }
         var found = ListedChats(
             user: wanted.user, stream: stream, positions: positions,
-            heads: Array(rows.prefix(wanted.limit)), isDone: rows.count <= wanted.limit)
+            heads: rows.prefix(wanted.limit).map { EncodedRow($0) },
+            isDone: rows.count <= wanted.limit)
         found.missing = missing
         answer(.list(found))
         if case .lookUp(.privacy(.profiles(let query, _)))? = asked.last?.question,

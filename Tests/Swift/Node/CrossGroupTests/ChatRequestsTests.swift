@@ -227,7 +227,8 @@ struct ChatRequestsTests {
         #expect(requests.takeDirectives().count == 3)
         requests.received(.failed(.groupEnded), from: parent, Self.split, for: Self.request)
         let found = try #require(Self.answer(&requests))
-        #expect(found.heads == share && found.missing.isEmpty && !found.isDone)
+        let rows: [EncodedRow] = share.map { EncodedRow($0) }
+        #expect(found.heads == rows && found.missing.isEmpty && !found.isDone)
     }
 
     @Test("a parent's cursor is outdated only by a later recovery", arguments: [2, 4] as [UInt64])

@@ -519,6 +519,9 @@ enum LargestSamples {
         .surveyed(SurveyedChats(timeline: nil, chats: digests)),
         .listIn(
             TimelineID(.max), index: LogIndex(.max), [head], isDone: true, totals: UnreadTotals()),
+        .rows(
+            TimelineID(.max), index: LogIndex(.max), [EncodedRow(head)], isDone: true,
+            totals: UnreadTotals()),
         // A page ends at 512 KiB, or with its first entry.
         .page(entries: [EncodedEntry(entry), EncodedEntry(entry)], head: seq),
         .heads(index: LogIndex(.max), [ChatHead](repeating: head, count: 32)),
