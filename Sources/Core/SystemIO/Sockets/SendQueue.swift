@@ -11,7 +11,7 @@ public struct SendQueue: Sendable {
     /// Bytes that wait. The caller of `append` must limit them.
     public private(set) var byteCount = 0
 
-    /// The size of the buffer into which small pieces are copied for one write.
+    /// The largest buffer into which small pieces are copied for one write.
     private static let stagingBytes = 64 << 10
 
     public init() {}
@@ -63,7 +63,10 @@ public struct SendQueue: Sendable {
     ) throws(SystemCallFailure) -> (offered: Int, taken: Int) {
         var offered = 0
         var outcome: Result<Int, SystemCallFailure> = .success(0)
-        withUnsafeTemporaryAllocation(byteCount: Self.stagingBytes, alignment: 16) { staging in
+        // Freeing a buffer of 64 KiB makes glibc merge all its small free blocks, so allocate only
+        // what is needed.
+        let stagedBytes: Int = min(byteCount, Self.stagingBytes)
+        withUnsafeTemporaryAllocation(byteCount: stagedBytes, alignment: 16) { staging in
             var skipped = sent
             for piece in pieces[head...] {
                 let count = min(piece.count - skipped, staging.count - offered)
