@@ -21,7 +21,8 @@ TIERS = [
     {
         "16x16_any phone group100_read": "--seconds 2",
         "direct_tls": "--seconds 2 --connections 600",
-        "page50 list50 sync100": "--seconds 1 --messages 100000",
+        # With fewer messages no group would flush, and no read would need a history file.
+        "page50 list50 search_rare sync100": "--seconds 1 --messages 300000",
     },
 ]
 # A function is hot if all nodes together call it this often in the loads of a tier.
