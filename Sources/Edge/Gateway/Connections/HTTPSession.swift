@@ -48,8 +48,6 @@ struct HTTPSession: Sendable {
     private var decoder: HTTPRequestDecoder
     /// The call of the last request, if it was authenticated.
     private var call: Call?
-    /// The connection's last valid token, which need not be verified again.
-    var token: VerifiedToken?
     /// The request's `Origin`, if CORS headers must allow that origin to read the response.
     var origin: String?
     /// Whether the request comes from another site's page, which must not get the refresh cookie.

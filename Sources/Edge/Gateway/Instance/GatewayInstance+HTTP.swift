@@ -192,7 +192,7 @@ extension GatewayInstance {
             return start(found.type, operationRequest, for: context)
         }
         do throws(ErrorReport) {
-            let call = try authenticatedCall(found, request, on: context.connection)
+            let call = try authenticatedCall(found, request)
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
@@ -208,9 +208,9 @@ extension GatewayInstance {
     }
 
     private mutating func authenticatedCall(
-        _ found: OperationTable.Match, _ request: HTTPRequest, on connection: ConnectionID
+        _ found: OperationTable.Match, _ request: HTTPRequest
     ) throws(ErrorReport) -> HTTPSession.Call {
-        let token = try verifyToken(of: request, on: connection).get()
+        let token = try logIns.verifyToken(of: request, at: now.wall).get()
         guard request.headers[Self.onBehalfOf] == nil else {
             throw ErrorReport(.notAllowed, "\(Self.onBehalfOf): needs a server key")
         }
@@ -230,15 +230,6 @@ extension GatewayInstance {
         return HTTPSession.Call(
             target: .messages(chat, from: token.device, idempotencyKey: key), user: token.user,
             expires: token.expires, revocations: logIns.revocationsCount)
-    }
-
-    /// Returns the decoded token of the request, or the error to send.
-    mutating func verifyToken(
-        of request: HTTPRequest, on connection: ConnectionID
-    ) -> Result<AccessToken, ErrorReport> {
-        var last = exchanges.update(connection) { $0.token } ?? nil
-        defer { exchanges.update(connection) { $0.token = last } }
-        return logIns.verify(request, after: &last, at: now.wall)
     }
 
     static func idempotencyKey(of request: HTTPRequest) -> Result<Bytes, ErrorReport> {

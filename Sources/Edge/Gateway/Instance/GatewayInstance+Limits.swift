@@ -44,7 +44,7 @@ extension GatewayInstance {
             return countOwnRate(of: connection)
         }
         let client: ProxiedRates.Client =
-            switch verifyToken(of: request, on: connection) {
+            switch logIns.verifyToken(of: request, at: now.wall) {
             case .success(let token): .user(token.user)
             case .failure: .network(clients[connection]?.network ?? "")
             }

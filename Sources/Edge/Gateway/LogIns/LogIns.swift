@@ -23,14 +23,16 @@ struct LogIns: Sendable {
     /// of the event loop's iteration.
     private var droppedJobs: [RequestID] = []
     var revoked = RevokedTokens()
+    var verified: VerifiedTokens
     /// Server keys that were valid at their last use, by their hashes.
     private var knownKeys: SortedMap<Bytes, Identity> = SortedMap()
 
-    /// - Parameter seed: for the hashes under which wrong guesses are counted. It is secret, so
-    ///   that clients cannot provoke collisions.
+    /// - Parameter seed: for the hashes under which wrong guesses are counted and tokens are
+    ///   cached. It is secret, so that clients cannot provoke collisions.
     init(tokens: TokenSigner, seed: UInt64, workersCount: Int) {
         self.tokens = tokens
         delays = LogInDelays(seed: seed)
+        verified = VerifiedTokens(seed: seed)
         passwords = PasswordQueue(workersCount: workersCount)
     }
 

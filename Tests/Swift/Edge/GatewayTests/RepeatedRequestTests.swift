@@ -53,8 +53,29 @@ struct RepeatedRequestTests {
             rig.act { $0.revocationsRead(of: .allPartitions, in: TokenEpoch(7), at: $1, into: &$2) }
         case .unreadList: rig.act { $0.awaitRevocations(of: [.allPartitions], at: $1, into: &$2) }
         }
-        try rig.request(.get, Self.target, token: token, on: client)
-        #expect(try rig.response(on: client)?.status == (invalidation == .unreadList ? 503 : 401))
+        let status = invalidation == .unreadList ? 503 : 401
+        for connection in [client, rig.connect()] {
+            try rig.request(.get, Self.target, token: token, on: connection)
+            #expect(try rig.response(on: connection)?.status == status)
+        }
+    }
+
+    @Test("stay refused after a revocation, when another token has been cached since")
+    func cachedBeforeRevocation() throws {
+        var rig = Rig()
+        let client = rig.connect()
+        let revocation = Revocation(
+            user: Rig.user(0), index: LogIndex(9), newestDevice: DeviceID(9), valid: [],
+            isDisabled: false, lastIssued: WallTime(milliseconds: Rig.wallStart))
+        for number in 0...1 {
+            try rig.request(.get, Self.target, token: Rig.token(Rig.user(number)), on: client)
+            #expect(rig.asked.count == 1)
+            rig.answer(.failed(.overloaded))
+            #expect(try rig.response(on: client)?.status == 503)
+            if number == 0 { rig.act { $0.revoke([revocation], at: $1, into: &$2) } }
+        }
+        try rig.request(.get, Self.target, token: Rig.token(Rig.user(0)), on: client)
+        #expect(try rig.response(on: client)?.status == 401)
     }
 
     @Test("belong to the user of their own token")
