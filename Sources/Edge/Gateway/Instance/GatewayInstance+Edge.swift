@@ -221,6 +221,7 @@ extension GatewayInstance {
         askForMissed()
         if let due = unannounced.deadline, due <= now.monotonic { announceBatch() }
         continuePresence()
+        passOnDueTyping()
         sendDueParts()
     }
 

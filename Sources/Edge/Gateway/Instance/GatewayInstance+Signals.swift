@@ -32,11 +32,16 @@ extension GatewayInstance {
             return
         }
         let text = ServerFrame.typing(chat: chat, user: user, isOn: isOn).encoded()
-        ask(
-            .query(.recipients(chat: chat, user: user, among: nil, at: now.wall), chat: chat),
-            .signal(
-                PendingSignal(
-                    text: text, connection: connection, chat: chat, sender: user, isTyping: true)))
+        typingQueue.add(
+            PendingSignal(
+                text: text, connection: connection, chat: chat, sender: user, isTyping: true))
+        passOnDueTyping()
+    }
+
+    mutating func passOnDueTyping() {
+        let now: Instant = self.now.monotonic
+        let due: [PendingSignal] = typingQueue.takeDue(at: now)
+        for indicator in due { findRecipients(of: indicator, among: nil) }
     }
 
     mutating func passOn(_ signal: Signal, to users: [UserID]?, from connection: ConnectionID) {

@@ -72,6 +72,7 @@ public struct GatewayInstance: Sendable {
     var presence = PresenceTracker()
     /// The delivery and read receipts that wait to be sent.
     var receipts = ReceiptQueue()
+    var typingQueue: TypingQueue = TypingQueue()
     /// Notices when a message brings a chat back from a user's archive.
     var archives = ArchiveWatch()
     /// Each user's home node, which is where the user's devices are asked to connect.
@@ -317,6 +318,7 @@ public struct GatewayInstance: Sendable {
         consider(connected.nextDeadline)
         consider(presence.nextDeadline)
         consider(receipts.nextDeadline)
+        consider(typingQueue.nextDeadline)
         consider(archives.nextDeadline)
         consider(relocations.nextDeadline)
         consider(uploads.nextDeadline)

@@ -56,7 +56,7 @@ struct CostTests {
         let counts = cluster.counts
         // Without sharing, three commits on three nodes would take nine syncs.
         #expect(Double(counts.syncs) / 300 <= 8, "\(counts)")
-        // A typing event takes two linearizable reads, and each batch of delivery or read receipts
+        // A batch of typing takes two linearizable reads, and a batch of delivery or read receipts
         // takes one. Only the reads of a leader's own node need rounds of heartbeats.
         #expect(Double(counts.peerWrites) / 300 <= 30, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")

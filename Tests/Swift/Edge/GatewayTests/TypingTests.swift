@@ -1,0 +1,61 @@
+import Base
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import Gateway
+import MessageWire
+import Testing
+
+@Suite("Typing indicators share their queries' frames")
+struct TypingTests {
+    private func typing(in chat: Int) -> String {
+        #"{"op":"typing","chat":"\#(chat)","on":true}"#
+    }
+
+    /// The chats whose recipients the gateway has asked for, in that order.
+    private func askedChats(_ rig: Rig) -> [ChatID] {
+        var chats: [ChatID] = []
+        for request in rig.asked {
+            if case .query(.recipients, let chat) = request.question { chats.append(chat) }
+        }
+        return chats
+    }
+
+    @Test func `a lone indicator leaves at once`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        rig.text(typing(in: 1), on: connection)
+        #expect(askedChats(rig) == [ChatID(1)])
+        rig.pass(.milliseconds(100))
+        rig.text(typing(in: 2), on: connection)
+        #expect(askedChats(rig) == [ChatID(1), ChatID(2)])
+    }
+
+    @Test func `later ones leave in their order when the interval ends`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        for chat in [1, 3, 2] { rig.text(typing(in: chat), on: connection) }
+        rig.pass(.milliseconds(99))
+        #expect(askedChats(rig) == [ChatID(1)])
+        rig.pass(.milliseconds(1))
+        #expect(askedChats(rig) == [ChatID(1), ChatID(3), ChatID(2)])
+    }
+
+    @Test func `64 indicators wait no longer`() throws {
+        var rig = Rig()
+        // One socket would exceed its rate limit.
+        let connections = [try rig.session(Rig.user(0)), try rig.session(Rig.user(1))]
+        for chat in 1...64 { rig.text(typing(in: chat), on: connections[chat % 2]) }
+        #expect(askedChats(rig).count == 1)
+        rig.text(typing(in: 65), on: connections[1])
+        #expect(askedChats(rig).count == 65)
+    }
+
+    @Test func `a signal does not wait for the interval`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        for chat in [1, 2] { rig.text(typing(in: chat), on: connection) }
+        rig.text(#"{"op":"signal","chat":"3","name":"call/offer"}"#, on: connection)
+        #expect(askedChats(rig) == [ChatID(1), ChatID(3)])
+    }
+}
