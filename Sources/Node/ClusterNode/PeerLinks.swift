@@ -24,10 +24,10 @@ import Replication
 /// after an append waits 3.5 ms for the next one. Each node defers only its own output, so nodes
 /// with different values work together.
 ///
-/// A round of heartbeats takes four frames. So after a query that needed one, deferrable queries
-/// also wait for the group's next round. That round begins with the next urgent query, or at a
-/// multiple of the deferral, where it shares frames with the node's other groups. The round still
-/// begins after the query has arrived, so the read is linearizable.
+/// A round of heartbeats takes two frames or more. So after a query that needed one, deferrable
+/// queries also wait for the group's next round. That round begins with the next urgent query, or
+/// at a multiple of the deferral, where it shares frames with the node's other groups. The round
+/// still begins after the query has arrived, so the read is linearizable.
 ///
 /// The queries of chat lists and badges are deferrable too, because each asks every group with a
 /// chat of the user. The time-outs of lists and totals grow by the waits for two frames and a round

@@ -7,6 +7,10 @@ import Settings
 // numbered *round* of heartbeats, and waits until a quorum has confirmed that round. A query
 // from a follower can bring that follower's confirmation along. If the two replicas are a quorum,
 // the read needs no round.
+//
+// A round for reads goes first to the *prompt* voters, whose responses have completed the last
+// quorum. If n2 was faster than n3, only n2 is woken. Should n2 not respond soon, n3 gets the same
+// round. That timer only decides who is asked: the read still waits for a quorum.
 extension RaftInstance {
     /// Asks for an index at which the read may be answered. `readReady` or `readRefused` follows,
     /// now or later.
@@ -66,7 +70,27 @@ extension RaftInstance {
     /// are in flight.
     mutating func beginReadRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard leadership?.reads.mayBeginRound == true, knowsCommitIndex else { return }
-        beginRound(at: now, into: &directives)
+        let voters: Electorate.Voters = promptQuorum
+        beginRound(asking: voters, includesLearners: false, at: now, into: &directives)
+    }
+
+    /// This replica and the prompt voters. All voters if those are no quorum, as at a new leader.
+    private var promptQuorum: Electorate.Voters {
+        guard let leadership else { return 0 }
+        var voters: Electorate.Voters = 0
+        for position in electorate.members.indices
+        where position == electorate.ownPosition || leadership.followers[position].isPrompt {
+            voters |= electorate.bit(position)
+        }
+        return electorate.hasQuorum(voters) ? voters : electorate.voters
+    }
+
+    /// Sends the newest round to the other voters, if reads have waited too long for the prompt
+    /// ones.
+    mutating func askOtherVotersIfDue(at now: Instant, into directives: inout [RaftDirective]) {
+        guard let due = leadership?.otherVotersDeadline, now >= due else { return }
+        let voters: Electorate.Voters = electorate.voters
+        sendRound(to: voters, includesLearners: false, at: now, into: &directives)
     }
 
     /// A leader knows the commit index only after it has committed an entry of its own term (Raft
@@ -81,22 +105,49 @@ extension RaftInstance {
         return hasCommittedInTerm
     }
 
+    /// Begins the round that the heartbeat interval causes, which goes to all voters.
+    mutating func beginTimedRound(at now: Instant, into directives: inout [RaftDirective]) {
+        let voters: Electorate.Voters = electorate.voters
+        let includesLearners: Bool = takeLearnersTurn(at: now)
+        beginRound(asking: voters, includesLearners: includesLearners, at: now, into: &directives)
+    }
+
     /// Begins a round: sends numbered heartbeats, which ask the followers to confirm that this node
     /// still leads. Any response to this round, or to a later one, was sent after the round began.
-    mutating func beginRound(at now: Instant, into directives: inout [RaftDirective]) {
+    private mutating func beginRound(
+        asking voters: Electorate.Voters, includesLearners: Bool, at now: Instant,
+        into directives: inout [RaftDirective]
+    ) {
         guard let round = leadership.map({ $0.round + 1 }) else { return }
         leadership?.round = round
-        let includesLearners = takeLearnersTurn(at: now)
+        if knowsCommitIndex {
+            leadership?.reads.roundDidBegin(round, commit: commitIndex)
+        }
+        sendRound(to: voters, includesLearners: includesLearners, at: now, into: &directives)
+    }
+
+    /// Sends the newest round to those of these followers to which it was not sent yet.
+    private mutating func sendRound(
+        to voters: Electorate.Voters, includesLearners: Bool, at now: Instant,
+        into directives: inout [RaftDirective]
+    ) {
+        guard let round = leadership?.round else { return }
         for position in electorate.members.indices where position != electorate.ownPosition {
-            guard includesLearners || electorate.isVoter(position) else { continue }
-            guard let follower = leadership?.followers[position] else { return }
+            let isAmongVoters: Bool = voters & electorate.bit(position) != 0
+            guard electorate.isVoter(position) ? isAmongVoters : includesLearners,
+                let follower = leadership?.followers[position], follower.roundSent < round
+            else { continue }
             let commit = min(commitIndex, follower.match)
             leadership?.followers[position].didSend(commit: commit)
+            leadership?.followers[position].roundSent = round
             let heartbeat = RaftMessage.Heartbeat(term: term, commit: commit, round: round)
             directives.append(.send(.heartbeat(heartbeat), to: electorate.members[position]))
         }
-        if knowsCommitIndex {
-            leadership?.reads.roundDidBegin(round, commit: commitIndex)
+        if voters == electorate.voters {
+            leadership?.otherVotersDeadline = nil
+        } else if leadership?.otherVotersDeadline == nil {
+            let deadline: Instant = now + durations.promptResponse
+            leadership?.otherVotersDeadline = deadline
         }
         answerReads(at: now, into: &directives)
     }
@@ -120,6 +171,7 @@ extension RaftInstance {
         for batch in leadership?.reads.takeConfirmed(through: confirmed) ?? [] {
             directives.append(.readReady(batch.reads, at: batch.index))
         }
+        if leadership?.reads.count == 0 { leadership?.otherVotersDeadline = nil }
         beginReadRound(at: now, into: &directives)
     }
 

@@ -64,7 +64,7 @@ extension RaftInstance {
         for position in electorate.members.indices {
             leadership?.followers[position].heartbeatIntervalDidPass()
         }
-        beginRound(at: now, into: &directives)
+        beginTimedRound(at: now, into: &directives)
         timeNewestRound(at: now)
         continueConfigurationChange(at: now, into: &directives)
     }
@@ -213,6 +213,8 @@ extension RaftInstance {
         leadership?.followers[position].lastResponseAt = now
         leadership?.followers[position].hasResponded = true
         if let known = leadership?.followers[position].round, known < round {
+            let isPrompt: Bool = confirmedRound < round
+            leadership?.followers[position].isPrompt = isPrompt
             leadership?.followers[position].round = round
         }
         return position

@@ -213,7 +213,9 @@ public struct RaftInstance: Sendable {
 
     @inline(__always) private var nextRoleDeadline: Instant? {
         if let heartbeat = leadership?.heartbeatDeadline {
-            return leadership?.commitNoticeDeadline.map { min($0, heartbeat) } ?? heartbeat
+            let notice: Instant = leadership?.commitNoticeDeadline ?? heartbeat
+            let otherVoters: Instant = leadership?.otherVotersDeadline ?? heartbeat
+            return min(heartbeat, min(notice, otherVoters))
         }
         if isRemoved { return nil }
         // A replica outside of the configuration needs a deadline only to campaign, to create the
@@ -229,6 +231,7 @@ public struct RaftInstance: Sendable {
         appliesSince = nil
         if role == .leader {
             heartbeatIfDue(at: now, into: &directives)
+            askOtherVotersIfDue(at: now, into: &directives)
         } else if let deadline = nextRoleDeadline, now >= deadline {
             if bootstrap != nil {
                 probeInitialVoters(at: now, into: &directives)

@@ -46,6 +46,11 @@ struct FollowerProgress: Sendable {
     private(set) var commitSent = LogIndex.zero
     /// The number of the newest heartbeat (its round) that the follower has answered.
     var round: UInt64 = 0
+    /// The newest round for which the follower was sent a heartbeat.
+    var roundSent: UInt64 = 0
+    /// No quorum had confirmed `round` when the follower's response arrived. So the follower is one
+    /// of the fastest, and rounds for reads go to it first.
+    var isPrompt: Bool = false
     /// The time of its last response; until the first one, the time when its tracking began.
     var lastResponseAt: Instant
     /// The follower has responded to this leader in this term.

@@ -15,10 +15,14 @@ struct LeaderDurations: Sendable {
     /// multiple of the voters' interval, and less than half of the time after which a learner or
     /// its leader considers the other one silent.
     let learnerHeartbeat: Duration
+    /// How long a read waits for the prompt voters before the leader asks the others: 5 ms by
+    /// default.
+    let promptResponse: Duration
 
     init(_ settings: RaftSettings) {
         diskStall = settings.electionTimeoutMinimum * 297 / 800
         suspension = settings.quorumTimeout / 2
+        promptResponse = settings.heartbeatInterval / 10
         let silence = min(settings.electionTimeoutMinimum, settings.quorumTimeout)
         let heartbeats = silence.nanoseconds / settings.heartbeatInterval.nanoseconds
         learnerHeartbeat = settings.heartbeatInterval * max(1, (heartbeats - 1) / 2)

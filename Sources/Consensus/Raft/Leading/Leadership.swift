@@ -18,6 +18,9 @@ struct Leadership: Sendable {
     var timedRound: (round: UInt64, began: Instant)?
     /// The reads that wait until a quorum confirms a round.
     var reads = ReadQueue()
+    /// Set while reads wait for a round that only the prompt voters have got. The other voters get
+    /// it at this time.
+    var otherVotersDeadline: Instant?
     var heartbeatDeadline: Instant
     /// In a group with many learners, rounds of heartbeats before this time go only to the voters.
     /// That saves messages, and no quorum counts the responses of learners.

@@ -25,7 +25,7 @@ import Base
 
     @Test(
         "more than 16 learners get only the heartbeats that their time-out needs",
-        arguments: [(16, 400, 12), (17, 400, 2), (17, 150, 6)])
+        arguments: [(16, 400, 6), (17, 400, 2), (17, 150, 6)])
     func manyLearners(count: Int, timeout: Int, heartbeats: Int) {
         var settings = RaftSettings()
         settings.electionTimeoutMinimum = .milliseconds(timeout)
@@ -48,6 +48,73 @@ import Base
         #expect(bench.appends(to: 4).count == 1)
         for node: UInt16 in [4, 2] { bench.receive(matched(1, 2), from: node) }
         #expect(bench.sent(to: 4).last == heartbeat(1, commit: 2, round: 0))
+    }
+
+    /// A leader of three whose round 1 was confirmed first by n3, and then by n2.
+    private func leaderWithPromptThird() -> Bench {
+        var bench = leader()
+        bench.exchangeHeartbeats([3, 2])
+        bench.clear()
+        return bench
+    }
+
+    @Test("a read asks only the follower that confirmed the last round first")
+    func asksPromptFollower() {
+        var bench = leaderWithPromptThird()
+        bench.read(7)
+        #expect(bench.sent(to: 3) == [heartbeat(1, commit: 1, round: 2)])
+        #expect(bench.ready == [])
+        bench.receive(heartbeatResponse(1, round: 2), from: 3)
+        #expect(bench.ready == [RequestID(7)])
+        let nextHeartbeat: Instant = bench.now + .milliseconds(50)
+        #expect(bench.instance.nextDeadline == nextHeartbeat)
+        #expect(bench.sent(to: 2) == [])
+
+        bench.exchangeHeartbeats([2, 3])
+        bench.clear()
+        bench.read(8)
+        #expect(bench.sent.map(\.to) == [n(2)])
+    }
+
+    @Test("a follower that falls silent delays one read by 5 ms, and no later one")
+    func promptFollowerFallsSilent() {
+        var bench = leaderWithPromptThird()
+        let due: Instant = bench.now + .milliseconds(5)
+        bench.read(7)
+        bench.clear()
+        bench.expire()
+        #expect(bench.now == due)
+        #expect(bench.sent(to: 2) == [heartbeat(1, commit: 1, round: 2)])
+        #expect(bench.sent(to: 3) == [])
+        #expect(bench.ready == [])
+        bench.receive(heartbeatResponse(1, round: 2), from: 2)
+        #expect(bench.ready == [RequestID(7)])
+
+        bench.clear()
+        bench.read(8)
+        #expect(bench.sent(to: 2) == [heartbeat(1, commit: 1, round: 3)])
+    }
+
+    @Test("further reads do not postpone the question to the other follower")
+    func otherFollowerIsNotPostponed() {
+        var bench = leaderWithPromptThird()
+        bench.read(7)
+        bench.wait(4)
+        bench.read(8)
+        #expect(bench.sent(to: 2) == [])
+        bench.wait(1)
+        #expect(bench.sent(to: 2) == [heartbeat(1, commit: 1, round: 3)])
+        bench.receive(heartbeatResponse(1, round: 3), from: 2)
+        #expect(bench.ready == [RequestID(7), RequestID(8)])
+    }
+
+    @Test("among five voters, a read asks the two fastest followers")
+    func asksPromptQuorum() {
+        var bench = leader(voters: 5)
+        bench.exchangeHeartbeats([5, 3, 2, 4])
+        bench.clear()
+        bench.read(7)
+        #expect(bench.sent.map(\.to) == [n(3), n(5)])
     }
 
     @Test("a majority is needed, each voter counting once")

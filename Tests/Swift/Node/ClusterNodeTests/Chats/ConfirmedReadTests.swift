@@ -38,14 +38,14 @@ struct ConfirmedReadTests {
         #expect(areConfirmed == [true])
     }
 
-    @Test("has no confirmation in the previous format, and takes a round of four frames more")
+    @Test("has no confirmation in the previous format, and takes a round of two frames more")
     func previousFormat() throws {
         var plans = Cluster.plans(3, shards: 1)
         for node in plans.indices { plans[node].formats = .first ... .oldestServed }
         var cluster = try Cluster(plans: plans)
         cluster.waitForFormat(.oldestServed)
         let (frames, queries) = try readPages(in: &cluster)
-        #expect(frames == 6)
+        #expect(frames == 4)
         let areConfirmed: [Bool] = queries.map { $0.confirmation != nil }
         #expect(areConfirmed == [false])
     }
