@@ -21,6 +21,8 @@ public enum GatewayObservation: Hashable, Sendable {
     case checkFailed(reason: String)
     /// The check has asked for a change that the message cannot have.
     case changeImpossible(reason: String)
+    /// A user's chat list has failed, because a message group has sent a row that does not decode.
+    case rowUndecodable(UserID, DecodeFailure)
 }
 
 extension GatewayObservation: Loggable {
@@ -59,6 +61,12 @@ extension GatewayObservation: Loggable {
                 "gateway.impossible_change",
                 "refused a message that cannot be changed as the check asks: \(reason)",
                 .reason(reason)
+            ).oncePerMinute
+        case .rowUndecodable(let user, let failure):
+            .error(
+                "gateway.failed_decoding_row",
+                "cannot decode a row of the chat list of \(user): \(failure)",
+                .reason("\(failure)")
             ).oncePerMinute
         case .nodeNeedsName(let node, let url):
             .warn(

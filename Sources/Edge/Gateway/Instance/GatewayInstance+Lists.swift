@@ -20,6 +20,7 @@ extension GatewayInstance {
             if case .operation = asker { found.written = try rowWriter.write(found) }
             return .list(found)
         } catch {
+            directives.append(.observe(.rowUndecodable(list.user, error)))
             return .failed(.undecodable)
         }
     }

@@ -224,6 +224,26 @@ import Testing
         return (page, wanted.since)
     }
 
+    @Test func `a row that does not decode fails its chat list, and is logged`() throws {
+        var rig = Rig()
+        let client = try rig.session(user)
+        _ = try rig.messages(on: client)
+        rig.text(#"{"op":"sync","id":1}"#, on: client)
+        let whole = EncodedRow(head(1, at: 10))
+        var writer = ByteWriter()
+        whole.place.encode(into: &writer)
+        writer.writeCounted(Bytes(whole.bytes.array + [0]))
+        let row = try EncodedRow(decoding: writer.take())
+        let found = ListedChats(user: user, stream: 1, positions: [], heads: [row], isDone: true)
+        rig.answer(.list(found))
+        guard case .error(_, let report)? = try rig.frames(on: client).first else {
+            throw RigFailure.noUpgrade
+        }
+        #expect(report.code == .internal)
+        let logged = GatewayObservation.rowUndecodable(user, DecodeFailure.trailing(count: 1))
+        #expect(rig.observations == [logged])
+    }
+
     @Test func `a chat list starts with the newest chat, and all its pages show the same state`()
         throws
     {

@@ -90,6 +90,7 @@ struct LogEventTests {
         .gateway(.resetCodeUndelivered(UserID(1), reason: "x")),
         .gateway(.noticeUndelivered(UserID(1), kind: "account login", reason: "x")),
         .gateway(.checkFailed(reason: "x")), .gateway(.changeImpossible(reason: "x")),
+        .gateway(.rowUndecodable(UserID(1), DecodeFailure.trailing(count: 1))),
         .gateway(.nodeNeedsName(NodeID(2), url: "http://[::1]:8081")),
     ]
 
@@ -235,7 +236,8 @@ struct LogEventTests {
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
-                "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
+                "gateway.failed_check", "gateway.failed_decoding_row", "gateway.failed_notice",
+                "gateway.failed_reset_code",
                 "gateway.impossible_change", "gateway.rejected_new_user",
                 "history.dropped_index", "history.failed_cold_read", "history.failed_read",
                 "history.postponed_run",
@@ -351,6 +353,7 @@ struct LogEventTests {
         coordination.rejected_session warn
         coordination.rejected_write warn reason
         gateway.failed_check warn reason
+        gateway.failed_decoding_row error reason
         gateway.failed_notice warn reason
         gateway.failed_reset_code warn reason
         gateway.impossible_change warn reason
