@@ -44,10 +44,6 @@ public struct EncodedEntry: Hashable, Sendable {
             unreachable("the stored entry \(seq) does not decode: \(error)")
         }
     }
-
-    /// Copies the content, so that the entry no longer keeps alive the larger buffer from which it
-    /// came.
-    public mutating func detach() { content = content.detached() }
 }
 
 extension EncodedEntry: ByteCodable {
