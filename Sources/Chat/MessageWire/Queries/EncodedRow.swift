@@ -22,7 +22,7 @@ public struct EncodedRow: Hashable, Sendable {
         var reader: ByteReader = ByteReader(bytes)
         let head: ChatHead = try reader.readRow(isWhole: true)
         try reader.expectEnd()
-        try reader.expect(head.chat == chat, "the row of another chat")
+        try reader.expect(head.place == place, "a row with another place")
         return head
     }
 
