@@ -54,6 +54,10 @@ extension GatewayInstance {
             return refuse(verdict.report, id: nil, on: connection)
         }
         if shed(signal) { return }
+        // A bot ends its typing, and then begins a streamed answer, which shows as typing until it
+        // has text. If the signal overtook the `on: false`, readers would hide that answer.
+        let earlier: [PendingSignal] = typingQueue.takeAll(of: connection)
+        for indicator in earlier { findRecipients(of: indicator, among: nil) }
         findRecipients(of: PendingSignal(signal, from: identity, on: connection), among: users)
     }
 

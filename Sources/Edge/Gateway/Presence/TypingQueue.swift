@@ -32,4 +32,11 @@ struct TypingQueue: Sendable {
         intervalEnd = now + Self.interval
         return exchange(&waiting, with: [])
     }
+
+    /// Removes and returns the indicators of one connection, in the order of their arrival.
+    mutating func takeAll(of connection: ConnectionID) -> [PendingSignal] {
+        let taken: [PendingSignal] = waiting.filter { $0.connection == connection }
+        waiting.removeAll { $0.connection == connection }
+        return taken
+    }
 }

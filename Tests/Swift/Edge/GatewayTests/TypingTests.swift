@@ -51,11 +51,15 @@ struct TypingTests {
         #expect(askedChats(rig).count == 65)
     }
 
-    @Test func `a signal does not wait for the interval`() throws {
+    @Test func `a signal does not wait, and follows the typing of its connection`() throws {
         var rig = Rig()
         let connection = try rig.session(Rig.user(0))
+        let other = try rig.session(Rig.user(1))
         for chat in [1, 2] { rig.text(typing(in: chat), on: connection) }
+        rig.text(typing(in: 4), on: other)
         rig.text(#"{"op":"signal","chat":"3","name":"call/offer"}"#, on: connection)
-        #expect(askedChats(rig) == [ChatID(1), ChatID(3)])
+        #expect(askedChats(rig) == [ChatID(1), ChatID(2), ChatID(3)])
+        rig.pass(.milliseconds(100))
+        #expect(askedChats(rig) == [ChatID(1), ChatID(2), ChatID(3), ChatID(4)])
     }
 }
