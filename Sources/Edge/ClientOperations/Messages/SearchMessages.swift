@@ -35,8 +35,8 @@ struct SearchMessages: Operation {
 
     private var search: Search
     private let reader: ChatReader
-    /// Whether the search begins with the user's chat list, for its partitions and cleared chats.
-    private let needsChatList: Bool
+    /// Whether a search in all chats reads the user's chat list, and not `hitContext`.
+    private var needsChatList: Bool
     private let canSkipCleared: Bool
     private var partitions = PartitionID.everyPartition
     /// The user's cleared chats, once they have been looked up.
@@ -83,6 +83,10 @@ struct SearchMessages: Operation {
         case .found(.hitContext(let senders, let cleared)):
             self.cleared = cleared
             return showHits(without: cleared, from: senders)
+        case .failed where found != nil && search.chat == nil && !needsChatList:
+            // Perhaps only a sender's group has failed. The hits can be shown without profiles.
+            needsChatList = true
+            return .ask(.lookUp(.chatList(of: search.user)))
         case .found(.settings(let settings)):
             guard let chat = search.chat else { return nil }
             let cleared = [ClearedChat(chat: chat, through: settings.hiddenThrough)]
@@ -91,7 +95,7 @@ struct SearchMessages: Operation {
         case .found(.chatList(let list)):
             cleared = list.cleared
             partitions = list.partitions
-            return askGroups()
+            return found == nil ? askGroups() : showHits(without: list.cleared, from: [])
         default: return nil
         }
     }

@@ -202,6 +202,33 @@ struct PresentStateTests {
         #expect(page.people.map(\.name) == ["ada"])
     }
 
+    @Test(arguments: [true, false])
+    mutating func `a search does without profiles, but not without the cleared chats`(
+        hasChatList: Bool
+    ) throws {
+        let groups = (100..<104).map { ReplicaGroupID(numericCast($0)) }
+        rig.act { $0.streamingGroupsChanged(to: groups, at: $1, into: &$2) }
+        let client = try call("/v1/search?q=hi")
+        let hits = [3, 2].map { FoundEntry(chat: chat, entry: entry($0, from: ada, "hi")) }
+        rig.answer(.page(.found(SearchPage(hits: hits, reached: nil))))
+        rig.answer(.failed(.overloaded))
+        #expect(rig.asked.map(\.question) == [.lookUp(.chatList(of: ada))])
+        guard hasChatList else {
+            rig.answer(.failed(.overloaded))
+            #expect(try rig.response(on: client)?.status == 503)
+            return
+        }
+        var settings = ChatSettings()
+        settings.hiddenThrough = SequenceNumber(2)
+        let list = UserChatList(
+            position: 1, count: 1, partitions: [.of(chat: chat)], settings: [chat],
+            values: [settings], updates: UserUpdateList(through: .zero))
+        rig.answer(.found(.chatList(list)))
+        let page = try SearchAnswer(decoding: try body(on: client))
+        #expect(page.entries.map(\.seq.rawValue) == [3])
+        #expect(page.people.isEmpty)
+    }
+
     @Test mutating func `a search among many groups looks up the chat list first`() throws {
         let groups = (100..<356).map { ReplicaGroupID(numericCast($0)) }
         rig.act { $0.streamingGroupsChanged(to: groups, at: $1, into: &$2) }
