@@ -54,8 +54,19 @@ public struct UserView: Sendable {
     public mutating func next(_ response: ClusterResponse) -> Progress {
         if case .page(.attachment(.bytes(let bytes))) = response { return .found(bytes) }
         if case .page(.attachment(.cold(let range))) = response { return .ask(.coldBytes(range)) }
-        let step = operation?.next(response)
-        return progress(after: step ?? .end(.refused(ErrorReport(response))))
+        var answer: ClusterResponse = response
+        if case .list(var list) = response {
+            // For a client, the gateway writes the rows.
+            var writer: RowWriter = RowWriter()
+            do throws(DecodeFailure) {
+                list.written = try writer.write(list)
+                answer = .list(list)
+            } catch {
+                answer = .failed(.undecodable)
+            }
+        }
+        let step: Step? = operation?.next(answer)
+        return progress(after: step ?? .end(.refused(ErrorReport(answer))))
     }
 
     private mutating func progress(after step: Step) -> Progress {
