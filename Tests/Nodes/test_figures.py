@@ -19,9 +19,6 @@ from figures.rows import ROWS
 
 # The tables leave out a figure that the data file lacks. Only these new ones may be missing.
 UNMEASURED = {
-    ("sends", "nats osync_pub_16x16_all3 ops_s"),
-    ("sends", "nats osync_pub_16x16_all3 p50_us"),
-    ("sends", "nats osync_pub_16x16_all3 srv_cpu_s_100k"),
     ("accepted", "node_mib"),
     ("accepted", "groups"),
     ("accepted", "stop_s"),
