@@ -29,10 +29,11 @@ README_LINES = {
 }
 README_PEERS = {
     "JetStream": "NATS JetStream, without syncing to disk",
-    "JetStream that syncs": "NATS JetStream, syncing each message",
     "NATS": "NATS, which stores nothing",
     "PostgreSQL": "one PostgreSQL server",
 }
+# This set-up shares no syncs between messages, so it would mislead without its method.
+README_OMITTED_PEER: str = "JetStream that syncs"
 
 
 def rounded(value: float, digits: int) -> str:
@@ -110,6 +111,7 @@ def readme_table(results: Results) -> str:
         others = (
             f"{README_PEERS.get(one.title, one.title)}: {text(line, one.figure)}"
             for one in measured_others(line, results)
+            if one.title != README_OMITTED_PEER
         )
         rows.append([title, text(line), ". ".join(others), results[line.row].version])
     kill, silence = results[KILL.row], results[SILENCE.row]
