@@ -104,6 +104,7 @@ extension SyncCursor {
     /// or in which the user has no chat left (`found.ended`), are dropped.
     public func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
+        merged.reserveCapacity(groups.count + found.positions.count)
         for next in headsPositions + found.positions where !found.ended.contains(next.group) {
             let known = merged[next.group] ?? next
             if known.timeline == next.timeline {

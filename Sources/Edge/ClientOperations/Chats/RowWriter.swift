@@ -37,7 +37,8 @@ public struct RowWriter: Sendable {
         var page: WrittenRows = WrittenRows()
         var json: JSONWriter = JSONWriter(reserving: 512 * list.heads.count)
         // The value is `WrittenRow.Person.isActor`.
-        var people: HashTable<UserID, Bool> = HashTable()
+        var people: SortedMap<UserID, Bool> = SortedMap()
+        people.reserveCapacity(list.heads.count)
         var bytes: Int = 0
         for source in list.heads {
             let key: Key = Self.key(of: source.chat, for: list.user)
@@ -57,8 +58,8 @@ public struct RowWriter: Sendable {
             }
         }
         page.json = json.take()
-        for user in people.sortedKeys() {
-            if people[user] == true { page.actors.append(user) } else { page.others.append(user) }
+        for (user, isActor) in people {
+            if isActor { page.actors.append(user) } else { page.others.append(user) }
         }
         return page
     }

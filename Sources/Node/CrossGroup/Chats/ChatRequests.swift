@@ -241,6 +241,8 @@ public struct ChatRequests: Sendable {
         let share: Int = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
         let toKeep: ListSettings?? = pending.update(request) { waiting -> ListSettings? in
             (waiting.account, waiting.partitions, waiting.share) = (list, partitions, share)
+            waiting.unanswered.reserveCapacity(groups.count)
+            waiting.positions.reserveCapacity(groups.count)
             waiting.takeSettings(from: list, for: groups, of: partitions)
             return waiting.keepsSettings ? waiting.settings : nil
         }
@@ -473,9 +475,8 @@ extension ChatRequests.PendingList {
     ) {
         let isFirst = positions[position.group] == nil
         if isFirst { totals = totals + counted }
-        let places: [ListPlace] = some.map { $0.place }
         ends[position.group] =
-            isDone ? nil : places.last.map { ($0, isFirst && some.count == share) }
+            isDone ? nil : some.last.map { ($0.place, isFirst && some.count == share) }
         // A group's answers may come from different log indexes. The cursor gets the lowest index,
         // which is safe for all of them, and the timeline of the first answer.
         let first = positions[position.group] ?? position
@@ -483,8 +484,9 @@ extension ChatRequests.PendingList {
             first.timeline == position.timeline ? min(first, position) : first
         guard !some.isEmpty else { return }
         rows.reserveCapacity(2 * wanted.limit)
-        for index in places.indices {
-            rows.append((place: places[index], answer: answers.count, index: index))
+        answers.reserveCapacity(askedGroups.count)
+        for index in some.indices {
+            rows.append((place: some[index].place, answer: answers.count, index: index))
         }
         answers.append(some)
     }
@@ -511,7 +513,7 @@ extension ChatRequests.PendingList {
     }
 
     /// The last place that all answers reach. Below it, chats may be missing.
-    private var end: ListPlace? { ends.values.map(\.place).max() }
+    private var end: ListPlace? { ends.values.lazy.map { $0.place }.max() }
 
     /// A query for more rows, if the page is not full only because one group was asked for too few.
     fileprivate var furtherQuery: (MessageQuery, ReplicaGroupID)? {
@@ -533,9 +535,11 @@ extension ChatRequests.PendingList {
         page.missing = unanswered.keys.map { HeadsPosition(group: $0, index: since($0)) }
         page.ended = endedGroups()
         let end = end
-        let shown: [(place: ListPlace, answer: Int, index: Int)] = rows.filter { place, _, _ in
-            (wanted.before.map { place < $0 } ?? true) && (end.map { $0 <= place } ?? true)
-        }.sorted { $1.place < $0.place }
+        // `filter` would allocate each time its result doubles.
+        var shown: [(place: ListPlace, answer: Int, index: Int)] = rows
+        if let before: ListPlace = wanted.before { shown.removeAll { before <= $0.place } }
+        if let end { shown.removeAll { $0.place < end } }
+        shown.sort { $1.place < $0.place }
         page.heads = shown.prefix(wanted.limit).map { answers[$0.answer][$0.index] }
         page.isDone = end == nil && shown.count <= wanted.limit
         if let account, let accountsGroup {
