@@ -72,8 +72,8 @@ public struct ListedChats: Hashable, Sendable {
     public var positions: [HeadsPosition]
     /// The rows of the list, the newest chat first, and at most as many as requested.
     public var heads: [EncodedRow]
-    /// `heads` as a client gets them. The gateway adds this before an operation gets the answer.
-    public var written: WrittenRows = WrittenRows()
+    /// Nil until `written` is set.
+    private var writtenRows: WrittenRows?
     /// Whether this is the last page.
     public var isDone: Bool
     /// Groups that did not answer in time, each with the log index after which its changes are
@@ -96,6 +96,20 @@ public struct ListedChats: Hashable, Sendable {
     public var keyPackages: [KeyPackageCount] = []
     /// Rises with each security event of the account, such as a log-in or a new password.
     public var accountVersion: UInt64 = 0
+
+    /// `heads` as a client gets them. Whoever runs an operation sets this to the result of
+    /// `RowWriter.write`, before the operation gets the list.
+    ///
+    /// - Precondition: it is set before it is read. An empty default would list no chats.
+    public var written: WrittenRows {
+        get {
+            guard let rows: WrittenRows = writtenRows else {
+                unreachable("no RowWriter has written the chat list of \(user)")
+            }
+            return rows
+        }
+        set { writtenRows = newValue }
+    }
 
     public init(
         user: UserID, stream: UInt64, positions: [HeadsPosition], heads: [EncodedRow], isDone: Bool
