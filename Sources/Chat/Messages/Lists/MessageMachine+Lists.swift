@@ -95,11 +95,20 @@ extension MessageMachine {
     }
 
     mutating func keepRows(in answer: MessageAnswer, of reading: HeadsReading) {
-        guard let (shown, expiry) = reading.keeper, reading.hasWholeRows,
-            case .rows(timelines.cursorID, let index, let rows, _, _) = answer.withEncodedRows,
-            index <= applied.index
-        else { return }
-        let fresh = rows.filter { reading.isFresh($0.chat) }.map {
+        guard let (shown, expiry) = reading.keeper, reading.hasWholeRows else { return }
+        let index: LogIndex
+        let rows: [EncodedRow]
+        if case .rows(timelines.cursorID, let readAt, let all, _, _) = answer {
+            index = readAt
+            rows = all.filter { reading.isFresh($0.chat) }
+        } else if case .listIn(timelines.cursorID, let readAt, let heads, _, _) = answer {
+            index = readAt
+            rows = heads.filter { reading.isFresh($0.chat) }.map { EncodedRow($0) }
+        } else {
+            return
+        }
+        guard index <= applied.index else { return }
+        let fresh: [KeptLists.Row] = rows.map {
             KeptLists.Row(
                 encoded: $0, cleared: shown.cleared.through(in: $0.chat),
                 end: expiry.isUsed ? expiry.end(of: $0.ownHead) : nil)
