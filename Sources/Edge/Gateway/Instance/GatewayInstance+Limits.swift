@@ -92,7 +92,7 @@ extension GatewayInstance {
             !exchange.isAuthenticated || settings.proxiesCount > 0
         else { return }
         if let request = exchange.partialRequest {
-            if case .success = logIns.verify(request, at: now.wall) { return }
+            if case .success = logIns.verifyToken(of: request, at: now.wall) { return }
             if let key = serverKey(of: request), logIns.knows(key) { return }
         }
         if clients.admitLargeRequest(on: connection, among: exchanges) { return }
