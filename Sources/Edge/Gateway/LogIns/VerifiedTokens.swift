@@ -1,11 +1,11 @@
-import Base
+public import Base
 import ChatWire
-import Credentials
+public import Credentials
 import HTTPWire
 
 /// Caches the valid tokens of recent HTTP requests, so that further requests need no HMAC. All
 /// connections share it, because a proxy sends each request over any of its connections.
-struct VerifiedTokens: Sendable {
+public struct VerifiedTokens: Sendable {
     private struct Key: RawRepresentable, Hashable, Sendable {
         let rawValue: UInt64
     }
@@ -26,17 +26,17 @@ struct VerifiedTokens: Sendable {
     /// revocation, and with any other change that can invalidate tokens.
     private var revocations: UInt64 = 0
 
-    init(seed: UInt64) { self.seed = seed }
+    public init(seed: UInt64) { self.seed = seed }
 
     /// Nil unless the token is cached and still valid.
-    func claims(of field: Bytes, revocations: UInt64, at now: WallTime) -> AccessToken? {
+    public func claims(of field: Bytes, revocations: UInt64, at now: WallTime) -> AccessToken? {
         guard revocations == self.revocations, let token = tokens[key(of: field)],
             ConstantTime.equal(token.field, field), now < token.claims.expires
         else { return nil }
         return token.claims
     }
 
-    mutating func insert(_ claims: AccessToken, for field: Bytes, revocations: UInt64) {
+    public mutating func insert(_ claims: AccessToken, for field: Bytes, revocations: UInt64) {
         if revocations != self.revocations || tokens.count == Self.tokensMaximum {
             tokens.removeAll()
         }
