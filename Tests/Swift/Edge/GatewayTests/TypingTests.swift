@@ -3,6 +3,7 @@ import ChatTypes
 import ChatWire
 import ClusterRequests
 import Gateway
+import MembershipWire
 import MessageWire
 import Testing
 
@@ -19,6 +20,20 @@ struct TypingTests {
             if case .query(.recipients, let chat) = request.question { chats.append(chat) }
         }
         return chats
+    }
+
+    /// Answers all open questions for a chat of `members`, of whom `blockers` block the sender.
+    private func answerAll(_ rig: inout Rig, members: [UserID], blockers: [UserID]) {
+        while let question = rig.asked.first?.question {
+            if case .query(.recipients, _) = question {
+                rig.answer(.page(.recipients(members)))
+            } else if case .lookUp(.privacy(.withheld)) = question {
+                rig.answer(.found(.withheld([blockers], privateReaders: [])))
+            } else {
+                Issue.record("unexpected question: \(question)")
+                return
+            }
+        }
     }
 
     @Test func `a lone indicator leaves at once`() throws {
@@ -61,5 +76,25 @@ struct TypingTests {
         #expect(askedChats(rig) == [ChatID(1), ChatID(2), ChatID(3)])
         rig.pass(.milliseconds(100))
         #expect(askedChats(rig) == [ChatID(1), ChatID(2), ChatID(3), ChatID(4)])
+    }
+
+    @Test func `a block that is made while an indicator waits withholds it`() throws {
+        var rig = Rig()
+        let members = [Rig.user(0), Rig.user(1), Rig.user(2)]
+        let sender = try rig.session(members[0])
+        let blocker = try rig.session(members[1])
+        let other = try rig.session(members[2])
+        for connection in [blocker, other] { _ = try rig.frames(on: connection) }
+        let first = ServerFrame.typing(chat: ChatID(1), user: members[0], isOn: true)
+        let second = ServerFrame.typing(chat: ChatID(2), user: members[0], isOn: true)
+
+        for chat in [1, 2] { rig.text(typing(in: chat), on: sender) }
+        answerAll(&rig, members: members, blockers: [])
+        // The block is made while the second indicator waits.
+        rig.pass(.milliseconds(100))
+        answerAll(&rig, members: members, blockers: [members[1]])
+
+        #expect(try rig.frames(on: blocker) == [first])
+        #expect(try rig.frames(on: other) == [first, second])
     }
 }
