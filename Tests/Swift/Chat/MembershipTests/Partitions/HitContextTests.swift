@@ -33,4 +33,30 @@ struct HitContextTests {
         let other = try cluster.lookUp(.privacy(.hitContext(senders: [], for: senders[0])))
         #expect(other == .hitContext(senders: [], cleared: []))
     }
+
+    @Test("hides a sender's status only from a user whom the sender blocks", arguments: [0, 1, 3])
+    func blocked(splitsCount: Int) throws {
+        var cluster = SplitRegistry()
+        for place in 0..<splitsCount { try cluster.split(place) }
+        let users = try cluster.register(0..<9).sorted()
+        let senders = Array(users[2...])
+        let status = UserStatus(emoji: "", text: "away", until: nil)
+        for sender in senders {
+            let edit = AccountCommand(sender, .editProfile(ProfileChange(status: status)))
+            try cluster.decide(.account(edit))
+            try cluster.decide(.account(AccountCommand(sender, .block(users[0]))))
+            try cluster.settle()
+        }
+
+        for viewer in users[...1] {
+            let answer = try cluster.lookUp(.privacy(.hitContext(senders: senders, for: viewer)))
+            guard case .hitContext(let profiles, _) = answer else {
+                Issue.record("unexpected answer: \(answer)")
+                return
+            }
+            let expected: UserStatus? = viewer == users[0] ? nil : status
+            #expect(profiles.map(\.user) == senders)
+            for profile in profiles { #expect(profile.status == expected) }
+        }
+    }
 }
