@@ -187,7 +187,8 @@ extension Script {
         [
             .anna(.befriend(.ben)), .ben(.befriend(.anna)), .anna(.open(.ben)), .anna(.setStatus),
             .cleo(.turnOnPush), .anna(.createGroup([.ben, .cleo], .all)), .anna(.connect),
-            .ben(.watch), .anna(.finishUpload(file: 1)), .pause(1_200),
+            // Ben has not connected yet, so the answer lists him as offline.
+            .anna(.post(3, direct)), .ben(.watch), .anna(.finishUpload(file: 1)), .pause(1_200),
             .anna(.post(1, .group, mentions: [.ben], files: [1])), .anna(.type(.group)),
             .anna(.signal(direct)), .ben(.download(file: 1)), .ben(.look(.profile(.anna))),
         ], reading(.group, by: .ben),
