@@ -18,12 +18,7 @@ from figures import lines, measuring, outputs, pages, results
 from figures.rows import ROWS
 
 # The tables leave out a figure that the data file lacks. Only these new ones may be missing.
-UNMEASURED = {
-    ("accepted", "node_mib"),
-    ("accepted", "groups"),
-    ("accepted", "stop_s"),
-    ("accepted", "kill_s"),
-}
+UNMEASURED = set()
 
 
 class Tables(unittest.TestCase):
