@@ -162,7 +162,7 @@ TABLES = {
         Line("memory of a node, with accepted chats and default splits", "accepted", "node_mib",
              MIB),
         Line("membership groups after these splits", "accepted", "groups"),
-        Line("start of all three nodes after a stop", "accepted", "stop_s", SECONDS),
+        Line("start of those nodes after a stop", "accepted", "stop_s", SECONDS),
         Line("after `kill -9`", "accepted", "kill_s", SECONDS),
         Line("memory for each of 30,000 small files, on one node", "files", "file_bytes", BYTES),
     ],
