@@ -10,21 +10,13 @@ import SystemIO
 struct HistoryThreads {
     /// Readers wait for the disk, so there are more of them than processors.
     static let readersCount = 4
-    /// Waking a reader thread costs as much as reading a page of a chat. So up to this many reads
-    /// share one thread, if they begin within `sharingTime`.
-    private static let sharersMaximum = 8
-    fileprivate static let sharingTime: Duration = .microseconds(300)
 
     private let readers: [HistoryThread]
     private let flushing: HistoryThread
     private let maintenance: HistoryThread
-    /// The reader of each unfinished read. `loads` counts these reads for each reader.
-    private var assigned = HashTable<WorkID, Int>()
-    private var loads = [Int](repeating: 0, count: readersCount)
+    private var choice: ReaderChoice = ReaderChoice(readersCount: HistoryThreads.readersCount)
     /// For each reader, the reads that `postReads` has yet to give it.
     private var unposted: [[(WorkID, HistoryWork)]] = Array(repeating: [], count: readersCount)
-    /// The reader that was woken last, and until when further reads go to it.
-    private var woken: (reader: Int, until: Instant)?
 
     init(
         in folder: Folder, settings: HistorySettings, results: Mailbox<ShellMessage>
@@ -49,9 +41,7 @@ struct HistoryThreads {
         case .flushing: flushing.tasks.post((work, step))
         case .maintenance: maintenance.tasks.post((work, step))
         case .reading:
-            let reader = nextReader(at: SystemClock.instant())
-            assigned[work] = reader
-            loads[reader] += 1
+            let reader: Int = choice.assign(work, at: SystemClock.instant())
             unposted[reader].append((work, step))
         }
     }
@@ -64,18 +54,7 @@ struct HistoryThreads {
         }
     }
 
-    private mutating func nextReader(at now: Instant) -> Int {
-        if let (reader, until) = woken, now < until, loads[reader] < Self.sharersMaximum {
-            return reader
-        }
-        let reader = loads.indices.min { loads[$0] < loads[$1] } ?? 0
-        if loads[reader] == 0 { woken = (reader, now + Self.sharingTime) }
-        return reader
-    }
-
-    mutating func finished(_ work: WorkID) {
-        if let reader = assigned.removeValue(forKey: work) { loads[reader] -= 1 }
-    }
+    mutating func finished(_ work: WorkID) { choice.finished(work) }
 }
 
 private final class HistoryThread: ThreadBody {
@@ -103,7 +82,7 @@ private final class HistoryThread: ThreadBody {
             tasks.receive(into: &batch)
             // Quick reads are reported together, so that their answers share an iteration of the
             // event loop, and a frame to each peer.
-            let sharingEnd: Instant = SystemClock.instant() + HistoryThreads.sharingTime
+            let sharingEnd: Instant = SystemClock.instant() + ReaderChoice.sharingTime
             for (work, step) in batch {
                 files.work = work
                 files.timesReads = step.urgency == .reading
