@@ -85,16 +85,24 @@ struct TypingTests {
         let blocker = try rig.session(members[1])
         let other = try rig.session(members[2])
         for connection in [blocker, other] { _ = try rig.frames(on: connection) }
-        let first = ServerFrame.typing(chat: ChatID(1), user: members[0], isOn: true)
-        let second = ServerFrame.typing(chat: ChatID(2), user: members[0], isOn: true)
+        let indicator = ServerFrame.typing(chat: ChatID(1), user: members[0], isOn: true)
 
-        for chat in [1, 2] { rig.text(typing(in: chat), on: sender) }
+        // Both indicators are in one chat, so a cache of its blocks would let the second one pass.
+        rig.text(typing(in: 1), on: sender)
         answerAll(&rig, members: members, blockers: [])
-        // The block is made while the second indicator waits.
-        rig.pass(.milliseconds(100))
-        answerAll(&rig, members: members, blockers: [members[1]])
+        #expect(try rig.frames(on: blocker) == [indicator])
+        #expect(try rig.frames(on: other) == [indicator])
 
-        #expect(try rig.frames(on: blocker) == [first])
-        #expect(try rig.frames(on: other) == [first, second])
+        rig.text(typing(in: 1), on: sender)
+        rig.pass(.milliseconds(99))
+        #expect(rig.asked.isEmpty, "nothing is read while the indicator waits")
+        #expect(try rig.frames(on: other).isEmpty)
+
+        // The block is committed now, so all later answers have it.
+        rig.pass(.milliseconds(1))
+        #expect(askedChats(rig) == [ChatID(1)])
+        answerAll(&rig, members: members, blockers: [members[1]])
+        #expect(try rig.frames(on: blocker).isEmpty)
+        #expect(try rig.frames(on: other) == [indicator])
     }
 }
