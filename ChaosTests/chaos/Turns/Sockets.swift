@@ -28,7 +28,6 @@ final class Sockets {
     private var connections: [UInt64: Connection] = [:]
     /// Connections whose TLS has ended; `wait` tells their owners.
     private var ended: [UInt64] = []
-    private let buffer = ReadBuffer()
 
     init(_ loop: SocketLoop) { self.loop = loop }
 
@@ -101,7 +100,7 @@ final class Sockets {
             return owner.handle(key, event)
         }
         do throws(TLSFailure) {
-            let plain = try session.receive(bytes, using: buffer)
+            let plain = try session.receive(bytes)
             if session.isEnded { end(key) } else { flush(session, over: key) }
             if !plain.isEmpty { owner.handle(key, .received(plain)) }
         } catch {
@@ -113,7 +112,7 @@ final class Sockets {
 
     private func flush(_ session: TLSSession, over key: UInt64) {
         do throws(TLSFailure) {
-            loop.send(try session.takeOutgoing(using: buffer), over: key)
+            loop.send(try session.takeOutgoing(), over: key)
         } catch {
             fail(key, error)
         }

@@ -99,14 +99,14 @@ final class LoadLink {
     }
 
     /// Writes as much as the kernel takes now, and returns whether that was all.
-    func flush(using buffer: borrowing ReadBuffer) throws -> Bool {
+    func flush() throws -> Bool {
         guard let tls else {
             if !out.isEmpty { try out.flush(to: socket) }
             return out.isEmpty
         }
         tls.send(out.withBytes { Bytes(Array($0)) })
         out = OutgoingBytes()
-        encrypted.append(try tls.takeOutgoing(using: buffer))
+        encrypted.append(try tls.takeOutgoing())
         if !encrypted.isEmpty { try encrypted.flush(to: socket) }
         return encrypted.isEmpty
     }

@@ -86,7 +86,7 @@ extension LoadRun {
         let now = SystemClock.instant()
         let plain: Bytes?
         do throws(TLSFailure) {
-            plain = try link.tls?.receive(buffer.bytes(count), using: buffer)
+            plain = try link.tls?.receive(buffer.bytes(count))
         } catch {
             throw .answer("TLS with \(connection.server): \(error)")
         }
@@ -146,7 +146,7 @@ extension LoadRun {
         do {
             // `link.flush` returns whether everything is written. So equal values mean that the
             // poll watches for space needlessly, or must begin to watch for it.
-            guard try link.flush(using: buffer) == link.awaitsWriting else { return }
+            guard try link.flush() == link.awaitsWriting else { return }
             link.awaitsWriting.toggle()
             try poll.change(
                 link.socket, key: link.key,

@@ -83,12 +83,12 @@ final class AdminExchange {
                 phase = .open
             }
             while case .open = phase {
-                if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
+                if let tls { queue.append(try tls.takeOutgoing()) }
                 try queue.flush(to: socket)
                 switch try socket.read(into: buffer) {
                 case .read(let count):
                     let bytes = buffer.bytes(count)
-                    decode(try tls?.receive(bytes, using: buffer) ?? bytes, isLast: false)
+                    decode(try tls?.receive(bytes) ?? bytes, isLast: false)
                 case .wouldBlock: return
                 case .ended: decode(Bytes(), isLast: true)
                 }

@@ -65,8 +65,6 @@ public struct OpenSSL: Sendable {
     let control: @convention(c) (Object, Int32, Int, UnsafePointer<CChar>?) -> Int
     let setVerify: @convention(c) (Object, Int32, Object) -> Void
     let expectHost: @convention(c) (Object, UnsafePointer<CChar>) -> Int32
-    let setIncoming: @convention(c) (Object, Object) -> Void
-    let setOutgoing: @convention(c) (Object, Object) -> Void
     let beClient: @convention(c) (Object) -> Void
     let beServer: @convention(c) (Object) -> Void
     let shakeHands: @convention(c) (Object) -> Int32
@@ -78,11 +76,8 @@ public struct OpenSSL: Sendable {
     let verifyText: @convention(c) (Int) -> UnsafePointer<CChar>?
     let memoryMethod: @convention(c) () -> Object
     let newBuffer: @convention(c) (Object) -> Object
-    let retainBuffer: @convention(c) (Object) -> Int32
     let freeBuffer: @convention(c) (Object) -> Int32
-    let readBuffer: @convention(c) (Object, UnsafeMutableRawPointer?, Int32) -> Int32
     let writeBuffer: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
-    let bufferedBytes: @convention(c) (Object) -> Int
     let clearErrors: @convention(c) () -> Void
     private let firstError: @convention(c) () -> UInt
     private let nextError: @convention(c) () -> UInt
@@ -134,8 +129,6 @@ public struct OpenSSL: Sendable {
         control = try find("SSL_ctrl")
         setVerify = try find("SSL_set_verify")
         expectHost = try find("SSL_set1_host")
-        setIncoming = try find("SSL_set0_rbio")
-        setOutgoing = try find("SSL_set0_wbio")
         beClient = try find("SSL_set_connect_state")
         beServer = try find("SSL_set_accept_state")
         shakeHands = try find("SSL_do_handshake")
@@ -147,11 +140,8 @@ public struct OpenSSL: Sendable {
         verifyText = try find("X509_verify_cert_error_string")
         memoryMethod = try find("BIO_s_mem")
         newBuffer = try find("BIO_new")
-        retainBuffer = try find("BIO_up_ref")
         freeBuffer = try find("BIO_free")
-        readBuffer = try find("BIO_read")
         writeBuffer = try find("BIO_write")
-        bufferedBytes = try find("BIO_ctrl_pending")
         clearErrors = try find("ERR_clear_error")
         firstError = try find("ERR_peek_error")
         nextError = try find("ERR_get_error")

@@ -13,19 +13,18 @@ extension TLSIdentity {
     /// Runs a TLS handshake in memory, with a client that expects `host` and trusts `trust`. So the
     /// result is the same as for a real connection at this moment.
     public func trial(as host: String, before trust: TLSTrust) -> Trial {
-        let buffer = ReadBuffer()
         var dialled: TLSSession?
         do throws(TLSFailure) {
             let server = try TLSSession(as: self)
             let client = try TLSSession(to: host, trusting: trust)
             dialled = client
             while !client.isEstablished {
-                _ = try server.receive(client.takeOutgoing(using: buffer), using: buffer)
-                let answer = try server.takeOutgoing(using: buffer)
+                _ = try server.receive(client.takeOutgoing())
+                let answer = try server.takeOutgoing()
                 guard client.isEstablished || !answer.isEmpty else {
                     throw TLSFailure(description: "TLS: the handshake does not end")
                 }
-                _ = try client.receive(answer, using: buffer)
+                _ = try client.receive(answer)
             }
             return Trial(failure: nil, path: client.verifiedPath)
         } catch {

@@ -3,7 +3,7 @@ public import Base
 /// One end of a TLS connection. It works on bytes and knows no socket.
 ///
 /// Call `takeOutgoing` after each `send`, `receive` and `end`, or after several of them. One thread
-/// at a time may use a session, each with its own `ReadBuffer`.
+/// at a time may use a session.
 public final class TLSSession {
     /// Whether this side's closing alert (close_notify) has been asked for by `end`, or was already
     /// written.
@@ -31,8 +31,7 @@ public final class TLSSession {
     private var keys: SessionKeys?
     /// The pieces of plain text that wait for encryption. None is empty.
     private var unsent: [Bytes] = []
-    /// What OpenSSL has written since the last `takeOutgoing`.
-    private var encrypted = ByteWriter()
+    private let encrypted: EncryptedBytes = EncryptedBytes()
     /// Whether `takeOutgoing` has found the handshake complete.
     public private(set) var isEstablished = false
     private var ending = Ending.none
@@ -45,6 +44,7 @@ public final class TLSSession {
         }
         library = context.library
         self.session = session
+        try encrypted.attach(to: session, library)
     }
 
     /// The end of a server with a certificate.
@@ -112,40 +112,23 @@ public final class TLSSession {
     public func end() { if ending == .none { ending = .wanted } }
 
     /// Takes bytes from the socket, and returns the plain text that they complete.
-    public func receive(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
-        -> Bytes
-    {
-        guard !isEnded, !bytes.isEmpty else { return Bytes() }
-        let buffers: TLSBuffers.Pair = try attachBuffers(of: buffer)
-        defer { detach(buffers, of: buffer) }
-
-        let taken: Int32 = bytes.withUnsafeBytes {
-            library.writeBuffer(buffers.incoming, $0.baseAddress, Int32($0.count))
-        }
-        guard Int(taken) == bytes.count else { throw library.takeFailure() }
-        return try readPlainText(from: buffers, through: buffer.space)
+    public func receive(_ bytes: Bytes) throws(TLSFailure) -> Bytes {
+        try bytes.withUnsafeBytes { decrypt($0) }.get()
     }
 
     /// The same for the first `count` bytes of `buffer`, where a socket's read has put them.
     func receive(first count: Int, of buffer: borrowing ReadBuffer) throws(TLSFailure) -> Bytes {
-        guard !isEnded, count > 0 else { return Bytes() }
-        let buffers: TLSBuffers.Pair = try attachBuffers(of: buffer)
-        defer { detach(buffers, of: buffer) }
-
-        let space: UnsafeMutableRawBufferPointer = buffer.space
-        let taken: Int32 = library.writeBuffer(buffers.incoming, space.baseAddress, Int32(count))
-        guard Int(taken) == count else { throw library.takeFailure() }
-        return try readPlainText(from: buffers, through: space)
+        try buffer.withBytes(count) { decrypt($0) }.get()
     }
 
     /// The bytes for the socket.
-    public func takeOutgoing(using buffer: borrowing ReadBuffer) throws(TLSFailure) -> Bytes {
-        if !isEstablished || hasUnsent || ending == .wanted { try encrypt(using: buffer) }
-        return encrypted.take()
+    public func takeOutgoing() throws(TLSFailure) -> Bytes {
+        if !isEstablished || hasUnsent || ending == .wanted { try encrypt() }
+        return encrypted.written.take()
     }
 
     /// After a failure: the alert that tells the other side why (RFC 8446 §6.2).
-    public func takeAlert() -> Bytes { encrypted.take() }
+    public func takeAlert() -> Bytes { encrypted.written.take() }
 
     /// The server's certificate and those above it, as far as the client has found them.
     var verifiedPath: [TLSCertificate] {
@@ -157,107 +140,58 @@ public final class TLSSession {
         }
     }
 
-    private func encrypt(using buffer: borrowing ReadBuffer) throws(TLSFailure) {
-        let buffers = try attachBuffers(of: buffer)
-        defer { detach(buffers, of: buffer) }
-
+    private func encrypt() throws(TLSFailure) {
         if !isEstablished { isEstablished = try succeeds(library.shakeHands(session)) }
         guard isEstablished else { return }
-        if hasUnsent { try writeUnsent(to: buffers, using: buffer) }
+        if hasUnsent { try writeUnsent() }
         if ending == .wanted {
             ending = .sent
             guard library.end(session) >= 0 else { throw library.takeFailure() }
         }
     }
 
-    /// Decrypts all complete records. They are gathered in `space`, so that the result usually
-    /// takes one allocation.
-    private func readPlainText(
-        from buffers: TLSBuffers.Pair, through space: UnsafeMutableRawBufferPointer
-    ) throws(TLSFailure) -> Bytes {
-        var plain = ByteWriter()
+    /// OpenSSL keeps an incomplete record itself, so input is left over only after the end or a
+    /// failure. It is dropped then.
+    private func decrypt(_ bytes: UnsafeRawBufferPointer) -> Result<Bytes, TLSFailure> {
+        guard !isEnded, !bytes.isEmpty else { return .success(Bytes()) }
+        encrypted.unread = bytes
+        defer { encrypted.unread = UnsafeRawBufferPointer(start: nil, count: 0) }
+        return Result { () throws(TLSFailure) in try readPlainText() }
+    }
+
+    private func readPlainText() throws(TLSFailure) -> Bytes {
+        // Plain text is shorter than its records, so this is enough room, unless an earlier call
+        // has brought the beginning of the first record.
+        var plain: [UInt8] = [UInt8](repeating: 0, count: encrypted.unread.count)
         var filled: Int = 0
-        while true {
-            let count: Int32 = library.read(
-                session, space.baseAddress?.advanced(by: filled), Int32(space.count - filled))
+        // OpenSSL does not read ahead. So it holds further plain text only if `plain` is full.
+        while !encrypted.unread.isEmpty || filled == plain.count {
+            if filled == plain.count { plain += repeatElement(0, count: Self.recordBytes) }
+            let count: Int32 = plain.withUnsafeMutableBytes {
+                library.read(
+                    session, $0.baseAddress?.advanced(by: filled), Int32($0.count - filled))
+            }
             guard try succeeds(count) else { break }
             filled += Int(count)
-            if filled == space.count {
-                plain.writeRaw(UnsafeRawBufferPointer(space))
-                filled = 0
-            } else if library.bufferedBytes(buffers.incoming) == 0 {
-                // OpenSSL does not read ahead, and the whole record has fitted. So it holds no more
-                // plain text, and a further read would only allocate a record buffer and fail.
-                break
-            }
         }
-        if filled > 0 { plain.writeRaw(UnsafeRawBufferPointer(rebasing: space[..<filled])) }
-        return plain.take()
+        return Bytes(plain).slice(0..<filled)
     }
 
-    /// Encrypts the pieces into as few records as possible. Each record is gathered in `buffer`.
-    /// OpenSSL's output buffer never shrinks, so it is emptied between records.
-    private func writeUnsent(to buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer)
-        throws(TLSFailure)
-    {
-        defer { unsent.removeAll(keepingCapacity: true) }
-        let space: UnsafeMutableRawBufferPointer = buffer.space
-        let limit: Int = min(Self.recordBytes, space.count)
-        var left: Int = unsent.reduce(0) { $0 + $1.count }
-        encrypted.expect(left + (left / limit + 1) * Self.recordOverheadBytes)
-        var filled: Int = 0
-        for piece in unsent {
-            var start: Int = 0
-            while start < piece.count {
-                let count: Int = min(piece.count - start, limit - filled)
-                let target = UnsafeMutableRawBufferPointer(rebasing: space[filled...])
-                piece.slice(start..<start + count).withUnsafeBytes { target.copyMemory(from: $0) }
-                start += count
-                filled += count
-                left -= count
-                guard filled == limit || left == 0 else { continue }
-                let taken: Int32 = library.write(session, space.baseAddress, Int32(filled))
-                guard Int(taken) == filled else { throw library.takeFailure() }
-                if left > 0 { collect(from: buffers, using: buffer) }
-                filled = 0
-            }
+    /// Encrypts the pieces together, so that they take as few records as possible.
+    private func writeUnsent() throws(TLSFailure) {
+        var plain: Bytes = unsent[0]
+        if unsent.count > 1 {
+            var joined: ByteWriter = ByteWriter(reserving: unsent.reduce(0) { $0 + $1.count })
+            for piece in unsent { joined.writeRaw(piece) }
+            plain = joined.take()
         }
-    }
-
-    /// Lends this session the two OpenSSL buffers for encrypted bytes, which all sessions of a
-    /// thread share. `detach` takes them back.
-    private func attachBuffers(of buffer: borrowing ReadBuffer) throws(TLSFailure)
-        -> TLSBuffers.Pair
-    {
-        let buffers = try buffer.tls.pair(of: library)
-        // The session releases a buffer when it gets another one.
-        guard library.retainBuffer(buffers.incoming) == 1,
-            library.retainBuffer(buffers.outgoing) == 1
-        else { throw library.takeFailure() }
-        library.setIncoming(session, buffers.incoming)
-        library.setOutgoing(session, buffers.outgoing)
-        return buffers
-    }
-
-    /// Empties both buffers, so that no byte reaches the next session. OpenSSL keeps an incomplete
-    /// record itself, so input is left over only after the end or a failure.
-    private func detach(_ buffers: TLSBuffers.Pair, of buffer: borrowing ReadBuffer) {
-        library.setIncoming(session, nil)
-        library.setOutgoing(session, nil)
-        collect(from: buffers, using: buffer)
-        let space = buffer.space
-        while library.readBuffer(buffers.incoming, space.baseAddress, Int32(space.count)) > 0 {}
-    }
-
-    /// Takes OpenSSL's output from `buffers`, and appends it to `encrypted`.
-    private func collect(from buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer) {
-        while true {
-            let count = library.readBuffer(
-                buffers.outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
-            guard count > 0 else { return }
-            encrypted.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
-            if Int(count) < buffer.space.count { return }
+        unsent.removeAll(keepingCapacity: true)
+        let recordsCount: Int = plain.count / Self.recordBytes + 1
+        encrypted.written.expect(plain.count + recordsCount * Self.recordOverheadBytes)
+        let taken: Int32 = plain.withUnsafeBytes {
+            library.write(session, $0.baseAddress, Int32($0.count))
         }
+        guard Int(taken) == plain.count else { throw library.takeFailure() }
     }
 
     /// Interprets the result of an OpenSSL call. Returns false if the call needs more input, or if

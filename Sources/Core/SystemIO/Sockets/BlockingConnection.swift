@@ -64,7 +64,7 @@ public final class BlockingConnection {
     public func send(_ bytes: Bytes) throws {
         guard let tls else { return try write(bytes) }
         tls.send(bytes)
-        try write(try tls.takeOutgoing(using: buffer))
+        try write(try tls.takeOutgoing())
     }
 
     /// The next bytes, or nil at the end of the stream. With TLS, this call also writes any bytes
@@ -75,8 +75,8 @@ public final class BlockingConnection {
         guard let tls else { return try read(unless: wakeUp) }
         while !tls.isEnded, let encrypted = try read(unless: wakeUp) {
             if encrypted.isEmpty { return encrypted }
-            let plain = try tls.receive(encrypted, using: buffer)
-            try write(try tls.takeOutgoing(using: buffer))
+            let plain = try tls.receive(encrypted)
+            try write(try tls.takeOutgoing())
             if !plain.isEmpty { return plain }
         }
         return nil

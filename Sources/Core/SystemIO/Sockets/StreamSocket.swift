@@ -142,11 +142,10 @@ extension SocketAddress {
     }
 }
 
-/// The buffer that sockets read into, together with the TLS buffers. Each thread has one.
+/// The buffer that sockets read into. Each thread has one.
 public struct ReadBuffer: ~Copyable {
     /// The memory that each read overwrites.
     let space: UnsafeMutableRawBufferPointer
-    let tls = TLSBuffers()
 
     public init(bytes: Int = 64 << 10) {
         space = UnsafeMutableRawBufferPointer.allocate(byteCount: bytes, alignment: 16)

@@ -28,12 +28,10 @@ public final class Transport: @unchecked Sendable {
     }
 
     /// The plain text that these bytes from the socket complete. With TLS, call `flush` afterwards.
-    public func decrypt(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
-        -> Bytes
-    {
+    public func decrypt(_ bytes: Bytes) throws(TLSFailure) -> Bytes {
         guard let tls else { return bytes }
         do throws(TLSFailure) {
-            return try tls.receive(bytes, using: buffer)
+            return try tls.receive(bytes)
         } catch {
             sendAlert(tls.takeAlert())
             throw error
@@ -60,8 +58,8 @@ public final class Transport: @unchecked Sendable {
     /// - Returns: the number of bytes written.
     /// - Throws: a `TLSFailure` or a `SystemCallFailure`.
     @discardableResult
-    public func flush(using buffer: borrowing ReadBuffer, isLast: Bool = false) throws -> Int {
-        if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
+    public func flush(isLast: Bool = false) throws -> Int {
+        if let tls { queue.append(try tls.takeOutgoing()) }
         // These bytes are not the last if plain text still waits for the handshake.
         let count = try queue.flush(to: socket, isLast: isLast && tls?.hasUnsent != true)
         if count > 0 { hasWritten = true }

@@ -66,8 +66,7 @@ extension NodeShell {
         return 0
     }
 
-    /// Handles the first `count` bytes of `buffer`. A flush would overwrite them, so none may come
-    /// before they are taken.
+    /// Handles the first `count` bytes of `buffer`.
     private func receive(count: Int, _ connection: ShellConnection) throws(TLSFailure) {
         connection.wasRead = true
         if connection.awaitsFirstByte {
@@ -161,7 +160,7 @@ extension NodeShell {
         guard !connection.isHandedOver else { return recordBacklog(of: connection) }
         do {
             if isDraining { connection.transport.tls?.end() }
-            let count = try connection.transport.flush(using: buffer, isLast: isDraining)
+            let count = try connection.transport.flush(isLast: isDraining)
             connection.queuedBytes = connection.transport.queuedBytes
             if isDraining { try continueDraining(connection, hasProgress: count > 0) }
         } catch {

@@ -34,7 +34,6 @@ final class ConnectionWorker: ThreadBody {
     /// A handshake that has begun comes before new ones. Otherwise, when thousands connect at once,
     /// none would finish until all had begun, and the first would time out meanwhile.
     func run() {
-        let buffer = ReadBuffer()
         var received = ContiguousArray<[Task]>()
         // The new handshakes, as a queue of two arrays: `due` is taken from its end, and is then
         // refilled from `later`.
@@ -48,24 +47,24 @@ final class ConnectionWorker: ThreadBody {
             received.reverse()
             // No batch is kept after its work: a reference to a transport keeps its socket open.
             while let batch = received.popLast() {
-                if batch[0].isFirst { later += batch } else { carryOut(batch, using: buffer) }
+                if batch[0].isFirst { later += batch } else { carryOut(batch) }
             }
             if due.isEmpty { (due, later) = (later.reversed(), []) }
-            if let task = due.popLast() { carryOut([task], using: buffer) }
+            if let task = due.popLast() { carryOut([task]) }
         }
     }
 
-    private func carryOut(_ batch: [Task], using buffer: borrowing ReadBuffer) {
-        results.post(.connectionsReturned(batch.map { Self.carryOut($0, using: buffer) }))
+    private func carryOut(_ batch: [Task]) {
+        results.post(.connectionsReturned(batch.map { Self.carryOut($0) }))
     }
 
-    private static func carryOut(_ task: Task, using buffer: borrowing ReadBuffer) -> Outcome {
+    private static func carryOut(_ task: Task) -> Outcome {
         var outcome = Outcome(connection: task.connection, wasHandshake: task.received != nil)
         do {
             if let received = task.received {
-                outcome.plain = try task.transport.decrypt(received, using: buffer)
+                outcome.plain = try task.transport.decrypt(received)
             }
-            try task.transport.flush(using: buffer)
+            try task.transport.flush()
         } catch {
             outcome.failure = error
         }

@@ -29,14 +29,13 @@ struct TLSSessionTests {
         _ = consume temporary
     }
 
-    /// Each step has other buffers, as if another thread made it.
     private func connect() throws -> Ends {
         try connect(TLSSession(to: "localhost", trusting: trust), TLSSession(as: identity))
     }
 
     private func connect(_ client: TLSSession, _ server: TLSSession) throws -> Ends {
         for (from, to) in [(client, server), (server, client), (client, server), (server, client)] {
-            _ = try to.receive(from.takeOutgoing(using: ReadBuffer()), using: ReadBuffer())
+            _ = try to.receive(from.takeOutgoing())
         }
         try #require(client.isEstablished && server.isEstablished)
         return (client, server)
@@ -53,9 +52,9 @@ struct TLSSessionTests {
         let server = try TLSSession(accepting: key(), orAs: hasCertificate ? identity : nil)
         let client = try connect(TLSSession(offering: key()), server).client
         client.send("under the flower pot")
-        let encrypted = try client.takeOutgoing(using: ReadBuffer())
+        let encrypted = try client.takeOutgoing()
         #expect(!String(decoding: encrypted.array, as: UTF8.self).contains("flower"))
-        #expect(try server.receive(encrypted, using: ReadBuffer()) == "under the flower pot")
+        #expect(try server.receive(encrypted) == "under the flower pot")
     }
 
     @Test func `a server with a key shows other clients its certificate`() throws {
@@ -80,32 +79,30 @@ struct TLSSessionTests {
         let server = try TLSSession(accepting: key(), orAs: hasCertificate ? identity : nil)
         let refusal = #expect(throws: TLSFailure.self) { try connect(client, server) }
         let alert = #expect(throws: TLSFailure.self) {
-            try client.receive(server.takeAlert(), using: ReadBuffer())
+            try client.receive(server.takeAlert())
         }
         #expect(refusal?.isWrongKey == true && alert?.isWrongKey == true)
     }
 
-    @Test func `sessions that share buffers keep their incomplete records apart`() throws {
-        let buffer = ReadBuffer()
+    @Test func `sessions keep their incomplete records apart`() throws {
         let ends = [try connect(), try connect()]
         let texts = [1, 2].map { Bytes([UInt8](repeating: $0, count: 40_000)) }
         for (end, text) in zip(ends, texts) { end.client.send(text) }
-        let encrypted = try ends.map { try $0.client.takeOutgoing(using: buffer) }
+        let encrypted = try ends.map { try $0.client.takeOutgoing() }
         var received: [[UInt8]] = [[], []]
         for start in stride(from: 0, to: encrypted[0].count, by: 999) {
             for index in ends.indices {
                 let piece = encrypted[index].slice(start..<min(start + 999, encrypted[index].count))
-                received[index] += try ends[index].server.receive(piece, using: buffer).array
+                received[index] += try ends[index].server.receive(piece).array
             }
         }
         #expect(received == texts.map(\.array))
     }
 
     @Test(arguments: [false, true])
-    func `pieces share records, and one call decrypts more than its buffer holds`(
+    func `pieces share records, and one call decrypts several records`(
         keepsBuffers: Bool
     ) throws {
-        let buffer = ReadBuffer()
         let (client, server) = try connect()
         if keepsBuffers { for end in [client, server] { end.keepRecordBuffers() } }
         let cases: [(sizes: [Int], records: Int)] = [
@@ -115,54 +112,62 @@ struct TLSSessionTests {
             let pieces: [[UInt8]] = sizes.map { size in (0..<size).map { UInt8($0 % 251) } }
             for piece in pieces { client.send(Bytes(piece)) }
             let plain = Bytes(Array(pieces.joined()))
-            let encrypted = try client.takeOutgoing(using: buffer)
+            let encrypted = try client.takeOutgoing()
             // A record of TLS 1.3 adds a header of 5 bytes, its type, and a tag of 16 bytes.
             #expect(encrypted.count == plain.count + 22 * records)
-            let received = try server.receive(encrypted, using: buffer)
+            let received = try server.receive(encrypted)
             #expect(received == plain)
             #expect(!client.hasUnsent)
         }
     }
 
+    @Test(arguments: [1, 5, 6, 16_405, 16_406, 16_407, 32_811, 40_043, 40_044, 40_065])
+    func `a stream that arrives in two parts is decrypted whole`(cut: Int) throws {
+        let (client, server) = try connect()
+        let text = Bytes((0..<40_000).map { UInt8($0 % 251) })
+        client.send(text)
+        let encrypted = try client.takeOutgoing()
+        let first = try server.receive(encrypted.slice(0..<cut))
+        let second = try server.receive(encrypted.suffix(from: cut))
+        #expect(first.array + second.array == text.array)
+    }
+
     @Test func `bytes behind an end or a failure do not reach the next session`() throws {
-        let buffer = ReadBuffer()
         let (ended, failed, next) = (try connect(), try connect(), try connect())
         let junk = [UInt8](repeating: 23, count: 9_000)
         ended.client.end()
-        let last = try ended.client.takeOutgoing(using: buffer)
-        #expect(try ended.server.receive(Bytes(last.array + junk), using: buffer).isEmpty)
+        let last = try ended.client.takeOutgoing()
+        #expect(try ended.server.receive(Bytes(last.array + junk)).isEmpty)
         #expect(ended.server.isEnded)
         do throws(TLSFailure) {
-            _ = try failed.server.receive(Bytes(junk), using: buffer)
+            _ = try failed.server.receive(Bytes(junk))
             Issue.record("the server took junk")
         } catch {
             #expect(error.description.hasPrefix("TLS"))
         }
 
         next.client.send("hello")
-        let hello = try next.client.takeOutgoing(using: buffer)
-        #expect(try next.server.receive(hello, using: buffer) == "hello")
-        #expect(try next.server.takeOutgoing(using: buffer).isEmpty)
+        let hello = try next.client.takeOutgoing()
+        #expect(try next.server.receive(hello) == "hello")
+        #expect(try next.server.takeOutgoing().isEmpty)
         #expect(!failed.server.takeAlert().isEmpty)
     }
 
     @Test func `one call reads the last text and the end behind it`() throws {
-        let buffer = ReadBuffer()
         let (client, server) = try connect()
         client.send("bye")
         client.end()
-        let encrypted = try client.takeOutgoing(using: buffer)
-        let received = try server.receive(encrypted, using: buffer)
+        let encrypted = try client.takeOutgoing()
+        let received = try server.receive(encrypted)
         #expect(received == "bye" && server.isEnded)
     }
 
     @Test func `the end is sent once`() throws {
-        let buffer = ReadBuffer()
         let server = try connect().server
         server.end()
-        #expect(try !server.takeOutgoing(using: buffer).isEmpty)
+        #expect(try !server.takeOutgoing().isEmpty)
         server.end()
-        #expect(try server.takeOutgoing(using: buffer).isEmpty)
+        #expect(try server.takeOutgoing().isEmpty)
     }
 
     @Test(arguments: [(-2, false), (-1, true), (0, true), (1, true), (2, false)])

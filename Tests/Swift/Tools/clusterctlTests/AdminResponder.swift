@@ -82,12 +82,12 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
                 transport.tls = try TLSSession(accepting: key, orAs: nil)
             }
             do throws(TLSFailure) {
-                decoder.append(try transport.decrypt(bytes, using: buffer))
+                decoder.append(try transport.decrypt(bytes))
             } catch {
                 guard error.isWrongKey else { throw error }
                 return
             }
-            try transport.flush(using: buffer)
+            try transport.flush()
             guard let request = try decoder.next() else { continue }
             received.withLock { $0.append(request) }
             let reply = reply(to: "\(request.method.rawValue) \(request.target.text)")
@@ -100,7 +100,7 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
             }
             if let time = reply.time { response.headers.append("Date", time.httpDate) }
             transport.append(response.encoded())
-            try transport.flush(using: buffer)
+            try transport.flush()
             return
         }
     }
