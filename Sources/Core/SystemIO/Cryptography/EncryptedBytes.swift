@@ -2,8 +2,9 @@ import Base
 
 /// The encrypted bytes that enter and leave one TLS session.
 ///
-/// OpenSSL reads and writes them here through callbacks (a custom BIO). Its own memory buffers
-/// would copy each byte once more. They also never shrink, so they would soon take 20 kB a socket.
+/// OpenSSL reads and writes them here through callbacks (a custom BIO). OpenSSL's memory BIOs
+/// would copy each byte once more. They also never shrink, so a pair for each session would soon
+/// take 20 kB.
 final class EncryptedBytes {
     private struct Calls: @unchecked Sendable {
         typealias Object = OpenSSL.Object
@@ -46,7 +47,7 @@ final class EncryptedBytes {
     // openssl/bio.h.
     private static let sourceAndSink: Int32 = 0x400
     private static let flush: Int32 = 11
-    private static let retriesRead: Int32 = 0x01 | 0x08
+    private static let shouldRetryRead: Int32 = 0x01 | 0x08
     private static let name: StaticString = "encrypted bytes"
     private static let loaded: Result<Calls, TLSFailure> = Result { () throws(TLSFailure) in
         try Calls()
@@ -60,14 +61,15 @@ final class EncryptedBytes {
     /// The caller must keep this object as long as `session`.
     func attach(to session: OpaquePointer, _ library: OpenSSL) throws(TLSFailure) {
         let calls: Calls = try Self.loaded.get()
-        guard let bio = library.newBuffer(calls.method) else { throw library.takeFailure() }
+        // The method has no callback for creation, so a new BIO counts as initialized.
+        guard let bio = library.newBIO(calls.method) else { throw library.takeFailure() }
         calls.setData(bio, Unmanaged.passUnretained(self).toOpaque())
         // The session owns the BIO from now on.
         calls.attach(session, bio, bio)
     }
 
     private static var calls: Calls {
-        guard case .success(let calls) = loaded else { unreachable("no callback was attached") }
+        guard case .success(let calls) = loaded else { unreachable("a callback ran unloaded") }
         return calls
     }
 
@@ -80,7 +82,8 @@ final class EncryptedBytes {
     ) -> Int32 {
         let bytes: EncryptedBytes = of(bio)
         guard !bytes.unread.isEmpty else {
-            calls.setFlags(bio, retriesRead)
+            // No callback fails for another reason, so these flags need never be cleared.
+            calls.setFlags(bio, shouldRetryRead)
             return -1
         }
         let count: Int = min(Int(room), bytes.unread.count)

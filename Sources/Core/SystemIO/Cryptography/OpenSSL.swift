@@ -75,7 +75,7 @@ public struct OpenSSL: Sendable {
     let verifyResult: @convention(c) (Object) -> Int
     let verifyText: @convention(c) (Int) -> UnsafePointer<CChar>?
     let memoryMethod: @convention(c) () -> Object
-    let newBuffer: @convention(c) (Object) -> Object
+    let newBIO: @convention(c) (Object) -> Object
     let freeBuffer: @convention(c) (Object) -> Int32
     let writeBuffer: @convention(c) (Object, UnsafeRawPointer?, Int32) -> Int32
     let clearErrors: @convention(c) () -> Void
@@ -139,7 +139,7 @@ public struct OpenSSL: Sendable {
         verifyResult = try find("SSL_get_verify_result")
         verifyText = try find("X509_verify_cert_error_string")
         memoryMethod = try find("BIO_s_mem")
-        newBuffer = try find("BIO_new")
+        newBIO = try find("BIO_new")
         freeBuffer = try find("BIO_free")
         writeBuffer = try find("BIO_write")
         clearErrors = try find("ERR_clear_error")
@@ -155,7 +155,7 @@ public struct OpenSSL: Sendable {
     /// Reads a key or a certificate from a PEM block. The caller must free the result. Nil after a
     /// failure.
     func decode(_ block: PEMFile.Block, with decoder: Decoder) -> Object {
-        guard let buffer = newBuffer(memoryMethod()) else { return nil }
+        guard let buffer = newBIO(memoryMethod()) else { return nil }
         defer { _ = freeBuffer(buffer) }
         let text = block.text
         guard writeBuffer(buffer, text, Int32(text.count)) == text.count else { return nil }

@@ -99,6 +99,7 @@ public final class TLSSession {
     /// Whether plain text waits for the handshake or for `takeOutgoing`.
     public var hasUnsent: Bool { !unsent.isEmpty }
 
+    /// The caller must limit the bytes that wait for `takeOutgoing`, to less than 2 GiB.
     public func send(_ plain: Bytes) { if !plain.isEmpty { unsent.append(plain) } }
 
     /// Lets OpenSSL keep this session's two record buffers, which take 33 kB. Otherwise it
@@ -151,7 +152,7 @@ public final class TLSSession {
     }
 
     /// OpenSSL keeps an incomplete record itself, so input is left over only after the end or a
-    /// failure. It is dropped then.
+    /// failure. Such input is dropped.
     private func decrypt(_ bytes: UnsafeRawBufferPointer) -> Result<Bytes, TLSFailure> {
         guard !isEnded, !bytes.isEmpty else { return .success(Bytes()) }
         encrypted.unread = bytes
@@ -160,9 +161,11 @@ public final class TLSSession {
     }
 
     private func readPlainText() throws(TLSFailure) -> Bytes {
-        // Plain text is shorter than its records, so this is enough room, unless an earlier call
-        // has brought the beginning of the first record.
-        var plain: [UInt8] = [UInt8](repeating: 0, count: encrypted.unread.count)
+        // Plain text is shorter than its records. But an earlier call may have brought the
+        // beginning of the first record, which is usual in a long stream.
+        let unreadCount: Int = encrypted.unread.count
+        let room: Int = unreadCount + (unreadCount > Self.recordBytes ? Self.recordBytes : 0)
+        var plain: [UInt8] = [UInt8](repeating: 0, count: room)
         var filled: Int = 0
         // OpenSSL does not read ahead. So it holds further plain text only if `plain` is full.
         while !encrypted.unread.isEmpty || filled == plain.count {
@@ -174,7 +177,10 @@ public final class TLSSession {
             guard try succeeds(count) else { break }
             filled += Int(count)
         }
-        return Bytes(plain).slice(0..<filled)
+        // Callers limit the bytes that they keep by their count, so a few bytes must not keep a
+        // large array alive.
+        let text: Bytes = Bytes(plain).slice(0..<filled)
+        return plain.capacity > 2 * filled + 64 ? text.detached() : text
     }
 
     /// Encrypts the pieces together, so that they take as few records as possible.

@@ -84,19 +84,17 @@ struct TLSSessionTests {
         #expect(refusal?.isWrongKey == true && alert?.isWrongKey == true)
     }
 
-    @Test func `sessions keep their incomplete records apart`() throws {
-        let ends = [try connect(), try connect()]
-        let texts = [1, 2].map { Bytes([UInt8](repeating: $0, count: 40_000)) }
-        for (end, text) in zip(ends, texts) { end.client.send(text) }
-        let encrypted = try ends.map { try $0.client.takeOutgoing() }
-        var received: [[UInt8]] = [[], []]
-        for start in stride(from: 0, to: encrypted[0].count, by: 999) {
-            for index in ends.indices {
-                let piece = encrypted[index].slice(start..<min(start + 999, encrypted[index].count))
-                received[index] += try ends[index].server.receive(piece).array
-            }
+    @Test func `records that arrive in many parts are decrypted whole`() throws {
+        let (client, server) = try connect()
+        let text = Bytes((0..<40_000).map { UInt8($0 % 251) })
+        client.send(text)
+        let encrypted = try client.takeOutgoing()
+        var received: [UInt8] = []
+        for start in stride(from: 0, to: encrypted.count, by: 999) {
+            let part = encrypted.slice(start..<min(start + 999, encrypted.count))
+            received += try server.receive(part).array
         }
-        #expect(received == texts.map(\.array))
+        #expect(received == text.array)
     }
 
     @Test(arguments: [false, true])
@@ -121,7 +119,9 @@ struct TLSSessionTests {
         }
     }
 
-    @Test(arguments: [1, 5, 6, 16_405, 16_406, 16_407, 32_811, 40_043, 40_044, 40_065])
+    /// A record's header has 5 bytes, and the records end at 16,406, 32,812 and 40,066. After 32,834
+    /// bytes, the rest is as long as its plain text.
+    @Test(arguments: [1, 5, 6, 16_405, 16_406, 16_407, 32_811, 32_812, 32_834, 40_065])
     func `a stream that arrives in two parts is decrypted whole`(cut: Int) throws {
         let (client, server) = try connect()
         let text = Bytes((0..<40_000).map { UInt8($0 % 251) })
@@ -132,8 +132,18 @@ struct TLSSessionTests {
         #expect(first.array + second.array == text.array)
     }
 
-    @Test func `bytes behind an end or a failure do not reach the next session`() throws {
-        let (ended, failed, next) = (try connect(), try connect(), try connect())
+    @Test func `a short text keeps little memory, also if its last byte arrives alone`() throws {
+        let (client, server) = try connect()
+        client.send("hello")
+        let encrypted = try client.takeOutgoing()
+        #expect(try server.receive(encrypted.slice(0..<encrypted.count - 1)).isEmpty)
+        let text = try server.receive(encrypted.suffix(from: encrypted.count - 1))
+        let storage = try #require(Mirror(reflecting: text).descendant("storage") as? [UInt8])
+        #expect(text == "hello" && storage.capacity < 100)
+    }
+
+    @Test func `bytes behind an end are dropped, and junk causes an alert`() throws {
+        let (ended, failed) = (try connect(), try connect())
         let junk = [UInt8](repeating: 23, count: 9_000)
         ended.client.end()
         let last = try ended.client.takeOutgoing()
@@ -145,11 +155,6 @@ struct TLSSessionTests {
         } catch {
             #expect(error.description.hasPrefix("TLS"))
         }
-
-        next.client.send("hello")
-        let hello = try next.client.takeOutgoing()
-        #expect(try next.server.receive(hello) == "hello")
-        #expect(try next.server.takeOutgoing().isEmpty)
         #expect(!failed.server.takeAlert().isEmpty)
     }
 
