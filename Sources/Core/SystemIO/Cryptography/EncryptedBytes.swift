@@ -3,8 +3,8 @@ import Base
 /// The encrypted bytes that enter and leave one TLS session.
 ///
 /// OpenSSL reads and writes them here through callbacks (a custom BIO). OpenSSL's memory BIOs
-/// would copy each byte once more. They also never shrink, so a pair for each session would soon
-/// take 20 kB.
+/// would copy each byte once more. They also never shrink, so one for each direction would soon
+/// take 20 kB a session.
 final class EncryptedBytes {
     private struct Calls: @unchecked Sendable {
         typealias Object = OpenSSL.Object

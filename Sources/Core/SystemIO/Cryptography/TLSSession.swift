@@ -162,7 +162,7 @@ public final class TLSSession {
 
     private func readPlainText() throws(TLSFailure) -> Bytes {
         // Plain text is shorter than its records. But an earlier call may have brought the
-        // beginning of the first record, which is usual in a long stream.
+        // beginning of the first record. Long reads usually begin so, and get room for it at once.
         let unreadCount: Int = encrypted.unread.count
         let room: Int = unreadCount + (unreadCount > Self.recordBytes ? Self.recordBytes : 0)
         var plain: [UInt8] = [UInt8](repeating: 0, count: room)
@@ -177,7 +177,7 @@ public final class TLSSession {
             guard try succeeds(count) else { break }
             filled += Int(count)
         }
-        // Callers limit the bytes that they keep by their count, so a few bytes must not keep a
+        // Callers bound their buffers by `count`, not by capacity. So a few bytes must not keep a
         // large array alive.
         let text: Bytes = Bytes(plain).slice(0..<filled)
         return plain.capacity > 2 * filled + 64 ? text.detached() : text

@@ -7,23 +7,23 @@ import AdminWire
 // `REWRITE=1 scripts/test clusterctl` updates the figures of the manual's page on sizing.
 extension PlanCosts {
     /// The figures of `scripts/bench --messenger` on three nodes. Each comment names the
-    /// benchmark's case, and then the figures from its output.
+    /// benchmark's case, and then the figures from its output, scaled to one machine.
     private enum Messenger {
         /// `idle`: `srv_cpu_pct` and `socket_kb`.
-        static let idle = (percent: 6.3, socketKibibytes: 1.9)
+        static let idle = (percent: 6.9, socketKibibytes: 1.6)
         /// `idle_tls`: `connect_cpu_us` and `socket_kb`. The connect exchanges keys with X25519, as
         /// phones and browsers do.
-        static let idleTLS = (connect: 473.0, socketKibibytes: 18.3)
+        static let idleTLS = (connect: 503.0, socketKibibytes: 18.9)
         /// `direct`: `connect_cpu_us`.
-        static let connect = 66.0
+        static let connect = 97.0
         /// `message_cpu_us` of `direct_plain`, which has no typing or receipts, and of
         /// `direct_tls`, each divided by that of `direct`. Only the ratios are used, because a
         /// message costs more at the low rate of these cases than on a node that is half used.
-        static let directRatios = (plain: 0.46, tls: 1.17)
+        static let directRatios = (plain: 0.39, tls: 1.14)
         /// `direct_busy`: `message_cpu_us` and `first_thread_pct`.
-        static let directBusy = (message: 403.0, firstThreadPercent: 86.0)
+        static let directBusy = (message: 365.0, firstThreadPercent: 84.0)
         /// `group1000`: `delivery_cpu_us`.
-        static let groupDelivery = 15.7
+        static let groupDelivery = 17.0
     }
 
     static var measured: PlanCosts {
@@ -58,15 +58,15 @@ extension PlanCosts {
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),
-            OperationTimes(connect: 106, sync: 279, message: 519, notification: 216)
+            OperationTimes(connect: 102, sync: 311, message: 421, notification: 233)
         ),
         (
             ClusterSize(nodes: 12, messageGroups: 48, memberships: 20),
-            OperationTimes(connect: 101, sync: 333, message: 599, notification: 313)
+            OperationTimes(connect: 95, sync: 405, message: 571, notification: 355)
         ),
         (
             ClusterSize(nodes: 24, messageGroups: 96, memberships: 20),
-            OperationTimes(connect: 130, sync: 346, message: 665, notification: 411)
+            OperationTimes(connect: 140, sync: 417, message: 639, notification: 416)
         ),
     ]
 

@@ -120,7 +120,7 @@ struct TLSSessionTests {
     }
 
     /// A record's header has 5 bytes, and the records end at 16,406, 32,812 and 40,066. After
-    /// 32,834 bytes, the rest is as long as its plain text.
+    /// 32,834 bytes, the rest is as long as its plain text, which then fills its array exactly.
     @Test(arguments: [1, 5, 6, 16_405, 16_406, 16_407, 32_811, 32_812, 32_834, 40_065])
     func `a stream that arrives in two parts is decrypted whole`(cut: Int) throws {
         let (client, server) = try connect()
