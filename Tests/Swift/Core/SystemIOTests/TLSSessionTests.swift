@@ -59,7 +59,9 @@ struct TLSSessionTests {
 
     @Test func `a server with a key shows other clients its certificate`() throws {
         let server = try TLSSession(accepting: key(), orAs: identity)
-        _ = try connect(TLSSession(to: "localhost", trusting: trust), server)
+        let client = try connect(TLSSession(to: "localhost", trusting: trust), server).client
+        server.send("hello")
+        #expect(try client.receive(server.takeOutgoing()) == "hello")
     }
 
     @Test func `a client with a key refuses a server that has only a certificate`() throws {
