@@ -99,7 +99,6 @@ public final class TLSSession {
     /// Whether plain text waits for the handshake or for `takeOutgoing`.
     public var hasUnsent: Bool { !unsent.isEmpty }
 
-    /// The caller must limit the bytes that wait for `takeOutgoing`, to less than 2 GiB.
     public func send(_ plain: Bytes) { if !plain.isEmpty { unsent.append(plain) } }
 
     /// Lets OpenSSL keep this session's two record buffers, which take 33 kB. Otherwise it
@@ -194,10 +193,13 @@ public final class TLSSession {
         unsent.removeAll(keepingCapacity: true)
         let recordsCount: Int = plain.count / Self.recordBytes + 1
         encrypted.written.expect(plain.count + recordsCount * Self.recordOverheadBytes)
-        let taken: Int32 = plain.withUnsafeBytes {
-            library.write(session, $0.baseAddress, Int32($0.count))
+        for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
+            let record: Bytes = plain.slice(start..<min(start + Self.recordBytes, plain.count))
+            let taken: Int32 = record.withUnsafeBytes {
+                library.write(session, $0.baseAddress, Int32($0.count))
+            }
+            guard Int(taken) == record.count else { throw library.takeFailure() }
         }
-        guard Int(taken) == plain.count else { throw library.takeFailure() }
     }
 
     /// Interprets the result of an OpenSSL call. Returns false if the call needs more input, or if
