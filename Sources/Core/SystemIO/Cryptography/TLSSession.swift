@@ -193,6 +193,7 @@ public final class TLSSession {
         unsent.removeAll(keepingCapacity: true)
         let recordsCount: Int = plain.count / Self.recordBytes + 1
         encrypted.written.expect(plain.count + recordsCount * Self.recordOverheadBytes)
+        // SSL_write takes its length as an Int32, which a whole backlog could exceed.
         for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
             let record: Bytes = plain.slice(start..<min(start + Self.recordBytes, plain.count))
             let taken: Int32 = record.withUnsafeBytes {
