@@ -5,6 +5,7 @@ import concurrent.futures
 import copy
 import ctypes
 import functools
+import http.client
 import json
 import mmap
 import os
@@ -283,6 +284,18 @@ class Problems(OperatorCheck):
         for node in [0, 1]:
             restored.start_node(node)
         self.sees("other_cluster", cluster.control("status")["cluster_id"])
+
+    def test_a_restore_suspends_a_server_key(self):
+        cluster = self.create_at([{}])
+        cluster.start()
+        cluster.order("key", "create", "shop", "--may", "read")
+        backup = cluster.folder / "backup"
+        cluster.order("backup", backup)
+        cluster.kill_all()
+        restored = self.watch(cluster.restored(backup, [{}], shards=1))
+        self.sees("key_suspended", "server keys of shop are suspended")
+        restored.order("key", "confirm", "shop")
+        self.sees_end("key_suspended")
 
     def test_a_secret_is_missing_for_the_next_start(self):
         cluster = self.watch(self.create_at([{}]))
@@ -577,6 +590,29 @@ class Problems(OperatorCheck):
                 break
         cluster.machines[0].skipped_seconds = 86_400
         self.sees("versions_mixed", "different versions")
+
+    @unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.9")
+    def test_an_upgrade_is_left_unfinished_after_the_last_node(self):
+        cluster, earlier = self.create(shards=1), pathlib.Path(LAST_RELEASE).resolve()
+        cluster.start_node(0, program=earlier / "chatnode")
+        cluster.order("status", "--wait", 60, programs=earlier)
+        cluster.stop(0)
+        self.watch(cluster)
+        for _ in self.refreshes("the pending problem"):
+            if self.places("upgrade_unfinished") == [False, True, False, False]:
+                break
+        # After one long step the node would be fenced, and count anew.
+        client = http.client.HTTPConnection(*cluster.address("client"), timeout=60)
+        self.addCleanup(client.close)
+        for second in range(86_400):
+            cluster.machines[0].skipped_seconds += 1
+            client.request("GET", "/readyz")
+            response = client.getresponse()
+            answer = response.read()
+            self.assertEqual(response.status, 200, (second, answer))
+        self.sees("upgrade_unfinished", "still writes format 7")
+        cluster.order("upgrade", "finish")
+        self.sees_end("upgrade_unfinished")
 
 
 class Page(OperatorCheck):
