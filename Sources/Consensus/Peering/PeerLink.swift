@@ -69,6 +69,9 @@ struct PeerLink: Sendable {
     var watch = Watch()
     /// How the present connection, or the attempt, reaches the peer; nil if directly.
     var detour: Detour?
+    /// The helper of the last connection that opened, and how many more attempts may skip the
+    /// direct path for it. Nil if that connection was direct.
+    var lastRelay: (helper: NodeID, attemptsLeft: Int)?
     /// While the link is relayed: when to test next whether the peer can be reached directly.
     var directAt: Instant?
     /// The cluster format of the present connection, as its acceptor chose it.

@@ -14,6 +14,8 @@ extension PeeringInstance {
     /// A relayed connection with more unsent bytes than this is closed, so that a slow node cannot
     /// fill its helper's memory.
     private static var backlogBytesMaximum: Int { 64 << 20 }
+    /// Bounds `preferRelay`, so that a failing helper cannot hide a repaired direct path.
+    private static var relayAttemptsMaximum: Int { 3 }
 
     // MARK: The dialer
 
@@ -45,13 +47,34 @@ extension PeeringInstance {
     /// position of `helpers(for:)`.
     static func failures(beforeHelper position: Int) -> Int { position * 2 + 1 }
 
-    /// Makes a relayed link that was closed try the same helper first. The direct path did not work
-    /// at its last trial, and waiting for it to time out again could cost an election.
-    mutating func preferLastHelper(of index: Int) {
-        guard links[index].dials, let helper = links[index].detour?.helper,
-            let position = helpers(for: links[index].peer).firstIndex(of: helper)
-        else { return }
+    /// Makes a relayed link that was closed try a helper first, the same one if it can. The direct
+    /// path did not work at its last trial, and waiting for it to time out again could cost an
+    /// election. Returns false if the usual order of attempts applies.
+    @discardableResult
+    mutating func preferRelay(for index: Int) -> Bool {
+        guard links[index].dials, !links[index].isFoundGone, let last = links[index].lastRelay,
+            last.attemptsLeft > 0
+        else { return false }
+        let helpers: [NodeID] = helpers(for: links[index].peer)
+        guard !helpers.isEmpty else { return false }
+        links[index].lastRelay?.attemptsLeft -= 1
+        let position: Int = helpers.firstIndex(of: last.helper) ?? 0
         links[index].failures = Self.failures(beforeHelper: position)
+        return true
+    }
+
+    /// If a relayed link closes while the link to its only helper is down, its next attempt is
+    /// direct, and may wait for a timeout. So when the helper is back, the links that it relayed
+    /// abandon their attempts, and dial through it again.
+    private mutating func resumeRelays(
+        through helper: NodeID, at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        for index in links.indices where links[index].lastRelay?.helper == helper {
+            guard !links[index].isOpen, preferRelay(for: index) else { continue }
+            if let attempt = links[index].connection { directives.append(.close(attempt)) }
+            links[index].decoder = PeerFrameDecoder()
+            links[index].state = .idle(retryAt: now)
+        }
     }
 
     /// The nodes that could relay to `peer`: all others to which this node has a direct link.
@@ -80,12 +103,17 @@ extension PeeringInstance {
     }
 
     /// Called whenever a link opens. If the link is relayed, this reports the relay, and the dialer
-    /// schedules its next test of the direct path.
+    /// schedules its next test of the direct path. Otherwise its peer can be a helper again.
     mutating func detourOpened(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
         links[index].directAt = nil
-        guard let helper = links[index].detour?.helper else { return }
+        links[index].lastRelay = nil
+        guard let helper = links[index].detour?.helper else {
+            guard links[index].channel == .consensus else { return }
+            return resumeRelays(through: links[index].peer, at: now, into: &directives)
+        }
+        links[index].lastRelay = (helper, attemptsLeft: Self.relayAttemptsMaximum)
         directives.append(.observe(.detoured(links[index].peer, through: helper)))
         if links[index].dials { links[index].directAt = now + Self.trialInterval }
     }

@@ -81,6 +81,7 @@ extension PeeringInstance {
             return
         }
         directives.append(.close(detour))
+        links[index].lastRelay = nil
         lose(index, at: now, into: &directives)
     }
 

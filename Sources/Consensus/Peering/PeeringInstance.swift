@@ -262,13 +262,12 @@ public struct PeeringInstance: Sendable {
         if failTrial(connection, .closedByPeer, at: moment.monotonic, into: &directives) { return }
         if endDetour(connection, into: &directives) { return }
         guard let index = links.index(with: connection) else { return }
-        guard case .greeting = links[index].state else {
-            let wasOpen: Bool = links[index].isOpen
+        if case .greeting = links[index].state {
+            failGreeting(index, .closedByPeer, at: moment.monotonic, into: &directives)
+        } else {
             lose(index, at: moment.monotonic, into: &directives)
-            if wasOpen { preferLastHelper(of: index) }
-            return
         }
-        failGreeting(index, .closedByPeer, at: moment.monotonic, into: &directives)
+        if links[index].detour != nil { preferRelay(for: index) }
     }
 
     /// TLS has failed on this connection. The shell closes it.
