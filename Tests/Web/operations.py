@@ -583,6 +583,7 @@ class Problems(OperatorCheck):
         self.page = self.open()
         expect(self.page.locator("#problems")).to_contain_text("3 of 3 nodes ready")
         self.assertNotRegex(cluster.log(), "(nonsense|malformed).*: (request|reply)")
+        # Only "status" lists a pending problem.
         for _ in self.refreshes("the pending problem"):
             # The skipped day counts only if n1 itself has noticed the versions before.
             has_noticed = "versions_mixed" in cluster.ask("/admin/v1/status")[1]
@@ -598,10 +599,11 @@ class Problems(OperatorCheck):
         cluster.order("status", "--wait", 60, programs=earlier)
         cluster.stop(0)
         self.watch(cluster)
+        # Only "status" lists a pending problem.
         for _ in self.refreshes("the pending problem"):
             if self.places("upgrade_unfinished") == [False, True, False, False]:
                 break
-        # After one long step the node would be fenced, and count anew.
+        # One jump of a whole day would fence the node, and restart the problem's timer.
         client = http.client.HTTPConnection(*cluster.address("client"), timeout=60)
         self.addCleanup(client.close)
         for second in range(86_400):
