@@ -182,6 +182,7 @@ class Problems(OperatorCheck):
         cluster = self.start()
         cluster.kill(0)
         cluster.start_node(0, "--halt", "g100:812")
+        cluster.await_line("g100 halted at index")
         self.sees("group_halted", "g100 is halted at index 812 on n1")
 
     def test_a_group_shrinks_and_stops(self):
